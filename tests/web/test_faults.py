@@ -42,10 +42,10 @@ def test_nobody_is_sent_to_his_own_machine_when_other_nodes_serve_theirs_alone(v
         killed, other = herd.agents
         page = visit(killed, "hosts")
         page.forgive(GONE)
-        page.row(other.name).get_by_text("open on that machine alone").wait_for()
+        page.row(other.name).get_by_text("listen only on localhost").wait_for()
         killed.kill()
         banner = page.get_by_role("alert")
-        banner.get_by_text("serve their pages to their own machines alone").wait_for()
+        banner.get_by_text("serve the web UI only on localhost").wait_for()
         assert banner.get_by_role("link").count() == 0
 
 

@@ -27,7 +27,7 @@ def test_a_failover_says_what_it_loses_and_starts_the_container_on_the_copy(visi
         card.get_by_text("its host host1 does not answer").wait_for()
         assert page.breaches() == []
         card.get_by_role("button", name="Fail over…").click()
-        page.sees("All that was written since is lost")
+        page.sees("Everything written since then is lost")
         page.get_by_role("dialog").get_by_role("button", name="Fail over").click()
         until(lambda: running(standbys.hosts[standby]) == ["db"], 60, what="it runs on the copy")
         card.get_by_text(f"on {standby} ·").wait_for()

@@ -57,7 +57,7 @@ def test_a_volume_is_made_shown_with_its_containers_and_removed(stores, visit):
     question.get_by_text("db uses it").wait_for()
     assert question.get_by_role("button", name="Remove").is_disabled()
     stores.hosts[1].docker("rm", "-f", "db")
-    question.get_by_text("with all that is in it").wait_for()
+    question.get_by_text("with all its data").wait_for()
     question.get_by_role("button", name="Remove").click()
     page.sees("No volumes yet")
     assert have(stores, "/volumes/data") == []

@@ -21,5 +21,5 @@ test("a standby without a whole copy has no age", () => {
 test("a failover says whether it loses writes", () => {
   const plan: FailoverPlan = { volumes: ["db"], containers: ["postgres"], from: "host1", to: "host2", loses: false, notes: [] };
   assert.match(failoverSentences(plan).join(" "), /from host1 to host2, with postgres\. Nothing is lost/);
-  assert.match(failoverSentences({ ...plan, loses: true, age: 20, away: 5 }).join(" "), /20.* old\. All that was written since is lost\. If host1 is only cut off/);
+  assert.match(failoverSentences({ ...plan, loses: true, age: 20, away: 5 }).join(" "), /20.* old\. Everything written since then is lost\. If host1 is only cut off/);
 });

@@ -16,10 +16,10 @@ export function portMistake(text: string): string {
   const parts = ports.split(":");
   const inside = parts.at(-1) ?? "";
   const outside = parts.length > 1 ? (parts[0] ?? "") : "";
-  if (more.length > 0 || !/^(tcp|udp|sctp)$/.test(protocol)) return `“${text}”: write tcp, udp or sctp behind the “/”.`;
+  if (more.length > 0 || !/^(tcp|udp|sctp)$/.test(protocol)) return `“${text}”: write tcp, udp or sctp after the “/”.`;
   if (parts.length > 2 || (address && parts.length < 2)) return `“${text}”: write 8080:80, or 127.0.0.1:8080:80.`;
   if (portCount(inside) === 0 || (outside && portCount(outside) === 0)) return `“${text}”: ports are numbers from 1 to 65535.`;
-  if (outside && portCount(inside) > 1 && portCount(outside) !== portCount(inside)) return `“${text}”: both ranges must have as many ports.`;
+  if (outside && portCount(inside) > 1 && portCount(outside) !== portCount(inside)) return `“${text}”: both ranges must have the same number of ports.`;
   return "";
 }
 
@@ -31,7 +31,7 @@ export function volumeMistake(text: string): string {
   if (/^\/+$/.test(inside)) return `“${text}”: nothing can be mounted over the whole container.`;
   if (parts.length > 3 || (parts.length === 3 && !parts[2])) return `“${text}” has too many colons: data:/var/lib/data:ro.`;
   if (parts.length > 1 && !source.startsWith("/") && !/^[a-z0-9][a-z0-9_.-]+$/i.test(source.replace(/\{\w+\}/g, "00"))) {
-    return `“${source}” is no volume's name, and a directory begins with “/”.`;
+    return `“${source}” is not a valid volume name. A directory must begin with “/”.`;
   }
   return "";
 }

@@ -81,8 +81,8 @@ export function failoverSentences({ volumes, containers, from, to, loses, age = 
   const what = `${volumes.join(", ")} will go from ${from} to ${to}${containers.length > 0 ? `, with ${containers.join(", ")}` : ""}.`;
   const loss = loses
     ? [
-        `The copy is ${formatSpan(age)} old. All that was written since is lost.`,
-        ...(away === undefined ? [] : [`If ${from} is only cut off, its containers may still take writes there.`]),
+        `The copy is ${formatSpan(age)} old. Everything written since then is lost.`,
+        ...(away === undefined ? [] : [`If ${from} is only cut off, its containers may still accept writes there.`]),
         `${from} will keep its data under another name.`,
       ]
     : ["Nothing is lost. The containers stop for a moment."];

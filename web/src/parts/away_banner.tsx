@@ -30,7 +30,7 @@ export function AwayBanner() {
       <Icon name="warning" />
       <p>
         <strong>{own || "This host"} has not answered since {formatClock(connection.value.since)}.</strong> What you see is
-        how things were then. This page goes on by itself when it is back.
+        how things were then. This page reconnects when it is back.
         {others.length > 0 && " Or go on at "}
         {others.slice(0, shownNodes).map((host, index) => (
           <span key={host.name}>
@@ -48,7 +48,7 @@ export function AwayBanner() {
           </span>
         ))}
         {others.length > 0 && "."}
-        {others.length === 0 && there.length > 0 && " The other hosts serve their pages to their own machines alone."}
+        {others.length === 0 && there.length > 0 && " The other hosts serve the web UI only on localhost."}
       </p>
     </div>
   );

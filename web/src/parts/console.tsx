@@ -51,7 +51,7 @@ export function ConsolePart({ container }: { container: Container }) {
     };
   }, [run, mayOpen.current]);
 
-  if (!mayOpen.current) return <Empty title="No console">A console needs a container that runs.</Empty>;
+  if (!mayOpen.current) return <Empty title="No console">A console needs a running container.</Empty>;
   const hasEnded = state !== "opening" && state !== "open";
   return (
     <div class="console-part">

@@ -35,7 +35,7 @@ export function ContainerMenu() {
         {container.image || "It was"} on {container.host}
         {container.ports && <><br />{count(container.ports.split(", ").length, "port")}: {container.ports}</>}
       </p>
-      {container.stale && <p class="note">{container.host} does not answer: this is how the container was.</p>}
+      {container.stale && <p class="note">{container.host} does not answer: this is the container's last known state.</p>}
       <nav class="menu-items" aria-label={`Pages of ${container.name}`} onClick={close}>
         <a href={link("")}><Icon name="open" />Details</a>
         <a href={link("logs")}><Icon name="logs" />Logs</a>

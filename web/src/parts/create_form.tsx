@@ -46,7 +46,7 @@ export function CreateFields(props: FormProps) {
         options={[{ value: "template", label: "Template" }, { value: "image", label: "Image" }]}
       />
       {form.from === "template"
-        ? field("template", "Template", chosen?.error ?? (chosen?.image ? `Of the image ${chosen.image}` : "Made by whoever runs the herd; this host's are shown."), (props) => (
+        ? field("template", "Template", chosen?.error ?? (chosen?.image ? `Of the image ${chosen.image}` : "The templates that are installed on this host."), (props) => (
             <select {...props} value={form.template} onChange={(event) => onChange({ template: event.currentTarget.value })}>
               <option value="">Choose…</option>
               {templates.map((template) => <option key={template.name} value={template.name}>{template.name}</option>)}

@@ -58,7 +58,7 @@ export function CreateThing({ kind, onClose }: { kind: ThingKind; onClose: () =>
       >
         {text("name", "Name", "Created on every schedulable host.")}
         {isVolume ? (
-          <Field name="home" label="Contents on" hint="Each host has contents of its own: containers with this volume go to this one." mistake={mistake} input={(props) => (
+          <Field name="home" label="Contents on" hint="The host that holds the data. Containers with this volume run there." mistake={mistake} input={(props) => (
             <select {...props} value={form.home} onChange={(event) => change({ home: event.currentTarget.value })}>
               <option value="">The host with the fewest containers</option>
               {[...herd.value.hosts.values()].filter((host) => host.state === "in the pool" && !isAway(host)).map(({ name }) => <option key={name} value={name}>{name}</option>)}

@@ -68,7 +68,7 @@ function Plan({ wish }: { wish: MoveWish }) {
   return (
     <Dialog title={`${wish.kind} ${wish.name}?`} onClose={close}>
       <div class="move-plan">
-        {wish.kind === "Drain" && <p>It takes no new containers until you put it back.</p>}
+        {wish.kind === "Drain" && <p>It takes no new containers until you uncordon it.</p>}
         <Choice wish={wish} />
         {problem && <p class="problem" role="alert">{problem}</p>}
         {!plan && !problem && <p>Making a plan…</p>}

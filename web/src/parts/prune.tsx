@@ -14,10 +14,10 @@ import { Choice } from "./choice";
 import { Dialog } from "./dialog";
 
 const explained: Record<PruneKind, string> = {
-  containers: "Containers that do not run go, with what was written in them. Their volumes stay.",
-  images: "Images go from hosts where no container has them.",
-  volumes: "Volumes that no container has go, with all that is in them.",
-  networks: "Networks without running containers go. Stopped containers that were in them do not start any more.",
+  containers: "Removes stopped containers and their files. Their volumes are kept.",
+  images: "Removes images from hosts where no container uses them.",
+  volumes: "Removes unused volumes and all their data.",
+  networks: "Removes networks without running containers. Stopped containers that use them can no longer start.",
 };
 
 const choices: Partial<Record<PruneKind, { label: string; value: "unnamed" | "all" }[]>> = {

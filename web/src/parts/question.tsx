@@ -50,7 +50,7 @@ function Ask({ action, containers }: Question) {
           </p>
         )}
         {action.name === "remove" && running > 0 && (
-          <p>{containers.length === 1 ? "It runs, and is ended at once." : `${running} of them run, and are ended at once.`}</p>
+          <p>{containers.length === 1 ? "It is running, and will be killed." : `${running} of them are running, and will be killed.`}</p>
         )}
         {action.name === "kill" && <p>The processes end at once, without a chance to finish.</p>}
         {action.name === "remove" && (

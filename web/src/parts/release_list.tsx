@@ -48,7 +48,7 @@ function RollbackButton({ project, release }: { project: string; release: number
             {plan?.changes.length === 0 && <p>Nothing would change.</p>}
             {plan?.changes.map(({ subject, verb, details }) => <p key={subject}>{subject} will be {verb}{details && ` (${details})`}.</p>)}
             {plan && [...plan.risks, ...plan.warnings].map((risk) => <p key={risk} class="problem" role="alert">Warning: {risk}.</p>)}
-            {plan && <p>The data in volumes does not go back.</p>}
+            {plan && <p>The data in volumes is not rolled back.</p>}
             {problem && <p class="problem" role="alert">{problem}</p>}
             <div class="dialog-foot">
               <button type="button" class="button" onClick={close}>Cancel</button>

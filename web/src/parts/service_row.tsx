@@ -16,7 +16,7 @@ function update(service: Service, spec: object, query = ""): Promise<Response> {
 }
 
 function scale(service: Service, replicas = ""): Promise<Response> {
-  if (!/^\d{1,9}$/.test(replicas)) return Promise.reject(new HerdError("Replicas must be a number, as 3.", 400, "bad_request", undefined, "replicas"));
+  if (!/^\d{1,9}$/.test(replicas)) return Promise.reject(new HerdError("Replicas must be a number, such as 3.", 400, "bad_request", undefined, "replicas"));
   return update(service, { ...service.Spec, Mode: { Replicated: { Replicas: Number(replicas) } } }, "&risks=accepted");
 }
 

@@ -39,7 +39,7 @@ export function Spread({ plan, made, ended = false }: SpreadProps) {
 
 export function PlanPreview({ plan, problem }: { plan: Plan | null; problem: string }) {
   if (problem) return <p class="problem" role="alert">{problem}</p>;
-  if (!plan) return <p class="hint">Fill in what to create, and here is shown where it goes.</p>;
+  if (!plan) return <p class="hint">Fill in the form to see where the containers will run.</p>;
   const { asked, placed } = plan.summary;
   return (
     <>

@@ -152,7 +152,7 @@ export function RemoveThing({ kind, thing, users, onClose }: Omit<DetailsProps, 
         {keepers.length > 0 ? (
           <p>{named(keepers)} {keepers.length === 1 ? "uses" : "use"} it. Docker removes it only when no {kind.screen === "volumes" ? "container has" : "running container is in"} it.</p>
         ) : (
-          <p>{kind.screen === "volumes" ? `It goes from ${hosts}, with all that is in it.` : `It goes from ${hosts}.`}</p>
+          <p>{kind.screen === "volumes" ? `It is removed from ${hosts}, with all its data.` : `It is removed from ${hosts}.`}</p>
         )}
         {keepers.length === 0 && others > 0 && <p class="note">{named(users)} will not start without it.</p>}
         <div class="dialog-foot">

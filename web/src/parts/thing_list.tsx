@@ -201,7 +201,7 @@ export function ThingList({ kind }: { kind: ThingKind }) {
       </table>
       {list !== null && shown.length === 0 && (
         <Empty title={search ? `No ${kind.one} fits the search` : `No ${kind.screen} yet`}>
-          {search ? "Each word must be in a name, a host, a driver, a project or a label." : "What is made on any host appears here."}
+          {search ? "Each word must be in a name, a host, a driver, a project or a label." : "Anything that you create on any host appears here."}
         </Empty>
       )}
       {opened && !removing && (

@@ -27,7 +27,7 @@ const newCluster: Input[] = [
   ["nodes", "Members"],
   ["memory", "Memory", "For each node, as 2g."],
   ["cpus", "CPUs"],
-  ["share", "Shared folder", "As /files. Without an NFS server it has no locks: put no database there."],
+  ["share", "Shared folder", "For example, /files. Without an NFS server it has no locks, so do not put a database there."],
   ["workspace", "Workspace", "A template, as jupyter."],
   ["idle", "Stop when idle for", "As 2h."],
   ["expire", "Delete after", "As 7d."],
@@ -59,7 +59,7 @@ function ClusterCard({ cluster }: { cluster: Cluster }) {
       {!stopped && <ActionButton label="Stop" action="stop-cluster" fields={fields} />}
       <ActionButton label="Scale" action="scale-cluster" fields={fields} inputs={[...which, ["nodes", "Members", "The last ones are removed, with their own files."]]} />
       {cluster.expires > 0 && <ActionButton label="Extend" action="extend-cluster" fields={fields} inputs={[["expire", "Delete after", "From now, as 8h."]]} />}
-      <ActionButton label="Save" action="save-node" fields={fields} inputs={[["node", "Member", "As node-1."], ["image", "Image", "An operator's is USER/NAME."]]} warning="Volumes and shared files are not in the image." />
+      <ActionButton label="Save" action="save-node" fields={fields} inputs={[["node", "Member", "For example, node-1."], ["image", "Image", "Operators must use USER/NAME."]]} warning="Volumes and shared files are not in the image." />
       <ActionButton label="Delete" kind="dangerous" action="delete-cluster" fields={fields} warning="Its members and shared files are deleted, and its jobs end." />
     </>
   );

@@ -106,7 +106,7 @@ export function ContainersScreen() {
       )}
       {loaded.value && shown.length === 0 && (
         <Empty title={search ? "No container fits the search" : "No containers yet"}>
-          {search ? "Each word must be in a name, an id, an image, a host, a state or a label." : "What is made on any host appears here, whichever way it is made."}
+          {search ? "Each word must be in a name, an id, an image, a host, a state or a label." : "Containers from all hosts appear here, however they were created."}
         </Empty>
       )}
       {chosen.length > 0 && <SelectionBar containers={chosen} onClear={() => setSelected(new Set())} />}

@@ -152,9 +152,9 @@ function Progress({ creation: shown }: { creation: Creation }) {
         </section>
         <section class="card create-plan" aria-label="What now">
           {shown.state === "unsure" && (
-            <p>Some may have been made. Ask again: what is there already is not made a second time.</p>
+            <p>Some containers may have been created. It is safe to ask again: none is created twice.</p>
           )}
-          {shown.state === "under way" && <p class="hint">It goes on when you look at other screens.</p>}
+          {shown.state === "under way" && <p class="hint">This continues if you leave the screen.</p>}
           {shown.items.length > 0 && <ItemResults items={shown.items} />}
           <div class="button-row">
             {shown.state === "unsure" && <button type="button" class="button primary" onClick={askAgain}>Ask again</button>}

@@ -180,7 +180,7 @@ export function HerdScreen({ children }: { children?: ComponentChildren }) {
       </div>
       {loaded.value && containers.size === 0 && untold.size === 0 && (
         <Empty title="No containers yet">
-          What is made on any host appears here, whichever way it is made.
+          Containers from all hosts appear here, however they were created.
           {may.value.change && <> <a href={writeRoute("create")}>Create some</a></>}
         </Empty>
       )}

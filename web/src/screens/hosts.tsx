@@ -79,7 +79,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
     <tr role="row" class={isAway(host) ? "away" : ""}>
       <th role="rowheader" scope="row">
         <strong>{host.name}</strong> <span class="host-address">{shownAddress(host)}</span>
-        {host.address && !openAddress(host) && <span class="host-state">its page and API are open on that machine alone</span>}
+        {host.address && !openAddress(host) && <span class="host-state">its web UI and API listen only on localhost</span>}
         {/in the pool|out of the pool/.test(host.state) && <span class="host-state">{shownHostState(host)}</span>}
         {host.system && <span class="host-state host-system">{host.system}, {host.kernel}</span>}
         {trouble && <span class="host-state bad">{trouble}</span>}
@@ -112,7 +112,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
               class="button small"
               disabled={changing.value.has(host.name)}
               aria-label={`Forget ${host.name}`}
-              title="It does not come back: new containers may have the names that its had"
+              title="For a host that will not return: frees the names of its containers"
               onClick={() => void change(host, "forget")}
             >
               Forget
@@ -123,7 +123,7 @@ function HostRow({ host, containers, untold, usage }: HostRowProps) {
               class="button small"
               disabled={changing.value.has(host.name)}
               aria-label={`${isOut ? "Uncordon" : "Cordon"} ${host.name}`}
-              title={isOut ? "New containers may come here again" : "No new containers come here; those that are here run on"}
+              title={isOut ? "New containers may come here again" : "Keeps new containers off this host. Its containers keep running"}
               onClick={() => void setInPool(host, isOut)}
             >
               {isOut ? "Uncordon" : "Cordon"}

@@ -17,7 +17,7 @@ const newJob: Input[] = [
   ["array", "Tasks", "As 1-1000. Empty: one run."],
   ["retries", "Retries"],
   ["time", "Time limit", "For each attempt, as 10m."],
-  ["results", "Results", "A folder that is kept, as /out."],
+  ["results", "Results", "A folder to keep, such as /out."],
   ["schedule", "Schedule", "In UTC, as 30 2 * * *. Empty: now."],
 ];
 
@@ -64,7 +64,7 @@ export function JobsScreen() {
     <Screen title="Jobs" facts={answer && count(jobs.length, "job")} tools={<ActionButton label="Run a job" kind="primary" action="run-job" inputs={newJob} />}>
       <div class="work">
         {problem && <p class="problem" role="alert">{problem}</p>}
-        {answer && jobs.length === 0 && <Empty title="No jobs">A job runs a program once, a thousand times or by a schedule, wherever there is room.</Empty>}
+        {answer && jobs.length === 0 && <Empty title="No jobs">A job runs a program once, a thousand times or on a schedule, wherever there is room.</Empty>}
         {jobs.map((job) => <JobRow key={job.id} job={job} runs={runs.get(job.id) ?? []} />)}
       </div>
     </Screen>

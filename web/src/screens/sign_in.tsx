@@ -36,7 +36,7 @@ export function SignIn({ why }: { why: string }) {
       >
         <div class="brand"><span class="brand-mark" aria-hidden="true" />dockherd</div>
         <h1>Sign in</h1>
-        <p>This herd asks who you are. Any of its hosts takes your token.</p>
+        <p>Sign in with your token. It works on every host of the herd.</p>
         <label class="field">
           <span>Token</span>
           <input
@@ -56,7 +56,7 @@ export function SignIn({ why }: { why: string }) {
           {busy ? "Signing in…" : "Sign in"}
         </button>
         <p class="hint">
-          An admin makes one with <code>dockherd token add NAME</code>. It is kept until this tab is closed.
+          An admin creates one with <code>dockherd user add NAME</code>. It is kept until this tab is closed.
         </p>
       </form>
     </main>

@@ -13,7 +13,7 @@ export function StandbysScreen() {
         {problem && <p class="problem" role="alert">{problem}</p>}
         {answer && volumes.length === 0 && (
           <Empty title="No volume has a standby or a backup">
-            Another host keeps a copy of a volume with the label <code>dockherd.standby=1</code>. Add it by <code>dockherd volume label</code>.
+            Another host keeps a copy of a volume with the label <code>dockherd.standby=1</code>. Add it with <code>dockherd volume label</code>.
           </Empty>
         )}
         {volumes.map((volume) => <VolumeCard key={volume.name} volume={volume} />)}
