@@ -16,7 +16,7 @@ DOCKERFILE = "FROM busybox\nARG NUMBER\nRUN echo $NUMBER > /made\nRUN dd if=/dev
 def run(bench):
     with Lab(binaries=bench.binaries) as lab:
         builder, other = lab.up(2, daemon="recent")
-        agents = lab.start_agents()
+        agents = lab.start_agents(conf=bench.key(lab))
         herd_is_whole(agents)
         (builder.directory / "Dockerfile").write_text(DOCKERFILE, encoding="utf-8")
         numbers = itertools.count()

@@ -26,15 +26,14 @@ def main(program, text, cases, add_options=lambda parser: None):
                         default=ROOT / "build" / "bench" / f"{program}.json")
     parser.add_argument("--nice", type=int, default=-15, help="of all that is measured, ours and "
                         "others' alike, against the noise of a shared machine; default: -15")
-    parser.add_argument("--key", action="store_true",
-                        help="the herd on real daemons has a key: all between its agents is encrypted")
+    parser.add_argument("--key", action=argparse.BooleanOptionalAction, default=True,
+                        help="give the herd a key, which encrypts the traffic between its agents")
     add_options(parser)
     options = parser.parse_args()
     names = options.only.split(",") if options.only else list(cases)
     unknown = [name for name in names if name not in cases]
     if unknown:
         parser.error(f"no measurement {unknown[0]!r}; there are: {', '.join(cases)}")
-    os.environ.setdefault("DOCKHERD_LAB_DAEMON", "installed")  # As for the figures in README.md.
     sweep()
     os.nice(options.nice)
     with preferred_session(options.nice), Bench(options) as bench:

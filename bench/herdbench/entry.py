@@ -72,7 +72,7 @@ def serve(agent, host, directory):
 def run(bench):
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts = lab.up(3)
-        agents = lab.start_agents(conf={"limits": UNLIMITED})
+        agents = lab.start_agents(conf={"limits": UNLIMITED, **bench.key(lab)})
         herd_is_whole(agents)
         directory = pathlib.Path(lab.directory)
         address = serve(agents[0], hosts[0], directory)

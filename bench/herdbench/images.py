@@ -31,7 +31,7 @@ def copy(agents: list[Agent], targets: int, name: str, *layers: bytes) -> tuple[
 def run(bench: Bench) -> None:
     with Lab(binaries=bench.binaries) as lab:
         hosts = lab.up(6)
-        agents = lab.start_agents()
+        agents = lab.start_agents(conf=bench.key(lab))
         herd_is_whole(agents)
         for host in hosts:
             host.limit(MEGABITS)

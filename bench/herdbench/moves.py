@@ -132,7 +132,7 @@ def drain_by_swarm(hosts: list[Host]) -> int:
 def run(bench: Bench) -> None:
     with Lab(binaries=bench.binaries, linked=True) as lab:
         lab.up(3)
-        agents = lab.start_agents()
+        agents = lab.start_agents(conf=bench.key(lab))
         herd_is_whole(agents)
         standstill(bench, agents)
         hundred(bench, agents)
@@ -141,7 +141,7 @@ def run(bench: Bench) -> None:
 def drains(bench: Bench) -> None:
     with Lab(binaries=bench.binaries, linked=True) as lab:
         hosts = lab.up(3)
-        agents = lab.start_agents()
+        agents = lab.start_agents(conf=bench.key(lab))
         herd_is_whole(agents)
         lost = {"herd": [drain_by_herd(agents) for _ in range(bench.rounds)]}
         what = "requests lost while a host with ten web servers is drained"

@@ -1,6 +1,7 @@
 """Many agents on one machine, of dockherd or of serf, on the loopback of a network namespace of
 their own: nobody else's traffic is there to be heard or counted."""
 
+import base64
 import ctypes
 import fcntl
 import json
@@ -168,6 +169,8 @@ class Pack:
         self._environment = processes.clean_environment(self.directory)
         self._all = []
         self._holder = None
+        self._key_setting = bench.key(self)
+        self._serf_options = [f"-encrypt={base64.b64encode(os.urandom(32)).decode()}"] if self._key_setting else []
 
     def __enter__(self):
         try:
@@ -235,13 +238,15 @@ class Pack:
     def _dockherd(self, name):
         conf = self.directory / f"{name}.json"
         conf.write_text(json.dumps({"hostname": name, "restServicePort": self.port_of(name),
-                                    "docker": f"unix://{self.socket_of(name)}"}))
-        return [self._bench.program("dockherd"), "agent", "--conf", conf]
+                                    "docker": f"unix://{self.socket_of(name)}", **self._key_setting}))
+        cluster = self.directory / f"{name}.yaml"
+        cluster.write_text("bus: {bind: 127.0.0.1}\n")
+        return [self._bench.program("dockherd"), "agent", "--conf", conf, "--cluster", cluster]
 
     def _serf(self, name):
         number = int(name[1:])
         command = ["serf", "agent", f"-node={name}", f"-bind=127.0.0.1:{20000 + number}",
-                   f"-rpc-addr=127.0.0.1:{21000 + number}"]
+                   f"-rpc-addr=127.0.0.1:{21000 + number}", *self._serf_options]
         return command + ([] if number == 1 else ["-join=127.0.0.1:20001"])
 
     # Figures ------------------------------------------------------------------------------------

@@ -20,7 +20,8 @@ def run(bench):
     cut_seconds = 8 if bench.quick else CUT_SECONDS
     with Lab(binaries=bench.binaries) as lab:
         hosts = lab.up(HOSTS, daemon="fake")
-        herds = {"beacon": start_agents(hosts, "beacon"), "gossip": start_agents(hosts, "gossip"),
+        key_setting = bench.key(lab)
+        herds = {"beacon": start_agents(hosts, "beacon", key_setting), "gossip": start_agents(hosts, "gossip", key_setting),
                  "serf": start_serf(hosts)}
         for name, views in herds.items():
             views.wait_until_whole([host.name for host in hosts], 60, f"{name} is whole")
@@ -74,7 +75,7 @@ def follow_pipe(views, observer, path):
     views.follow(observer, os.open(path, os.O_RDONLY | os.O_NONBLOCK))
 
 
-def start_agents(hosts, kind):
+def start_agents(hosts, kind, key_setting):
     views = Views()
     for host in hosts:
         if kind == "beacon":
@@ -83,7 +84,7 @@ def start_agents(hosts, kind):
             cluster = ("herd: gossip\ndiscovery:\n  gossip:\n    enabled: true\n"
                        f"    bind: \"tcp://*:5671\"\n    seeds: [{hosts[0].address}]\n")
         agent = host.agent(name=f"{host.name}-{kind}", port=8080 if kind == "beacon" else 8081,
-                           conf={"hostname": host.name}, cluster=cluster)
+                           conf={"hostname": host.name, **key_setting}, cluster=cluster)
         follow_pipe(views, host.name, agent.log)
         agent.begin()
     return views

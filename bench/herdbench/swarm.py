@@ -23,7 +23,7 @@ def herd_and_swarm(bench):
     """Three hosts: agents beside their daemons, which are a swarm as well."""
     with Lab(binaries=bench.binaries) as lab:
         hosts = lab.up(3)
-        agents = lab.start_agents(conf={"limits": UNLIMITED})
+        agents = lab.start_agents(conf={"limits": UNLIMITED, **bench.key(lab)})
         herd_is_whole(agents)
         swarm = Swarm(hosts)
         processes.prefer(processes.marked_pids(lab.directory), bench.nice)
