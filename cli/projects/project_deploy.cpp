@@ -66,7 +66,7 @@ Result<void> ProjectDeploy::read_herd() {
     const std::string folder = each.spec.label(compose::project_folder_label);
     if (is_called_like_file && !folder.empty() && folder != files_.directory.filename())
       return Error(errc::declined, "the project " + files_.name + " is from the folder " + folder +
-                                       ": say -p " + files_.name +
+                                       ": use -p " + files_.name +
                                        " if it is the same project, or choose another name");
   }
   for (const std::string& volume : known)

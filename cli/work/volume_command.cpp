@@ -228,9 +228,8 @@ class VolumeCommand final : public HerdCommand {
     const std::string volume = text_member(request_, "name");
     const std::size_t slash = volume.find('/');
     if (slash == volume.npos)
-      return complain(
-          "whose contents of " + volume + " do you want to keep? Specify HOST/" + volume,
-          exit_code::usage);
+      return complain("which copy of " + volume + " do you want to keep? Specify HOST/" + volume,
+                      exit_code::usage);
     if (!yes_ && !somebody_watches())
       return complain("this deletes the volume's contents on all other hosts: add --yes",
                       exit_code::usage);
