@@ -4,6 +4,8 @@
 
 #include "base/fnv1a.hpp"
 
+#include "agent/state/task_name.hpp"
+
 namespace dockherd::agent {
 
 namespace {
@@ -141,6 +143,18 @@ Resolution ContainerDirectory::resolve(std::string_view reference,
   Resolution resolution = resolve_name(reference, on);
   if (!resolution.candidates.empty() || !may_be_id) return resolution;
   return resolve_id(reference, on);
+}
+
+std::map<NodeId, std::int64_t> ContainerDirectory::replicas_of(std::string_view name) const {
+  std::map<NodeId, std::int64_t> replicas;
+  const std::string_view service = service_of_task_name(name);
+  if (service.empty()) return replicas;
+  const std::string prefix = std::string(service) + ".";
+  for (auto each = by_name_.lower_bound(prefix);
+       each != by_name_.end() && each->first.starts_with(prefix); ++each) {
+    if (service_of_task_name(each->first) == service) ++replicas[each->second.second];
+  }
+  return replicas;
 }
 
 std::size_t ContainerDirectory::count(const NodeId& node) const {

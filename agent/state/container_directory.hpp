@@ -58,6 +58,10 @@ class ContainerDirectory {
   Resolution named(std::string_view name) const { return resolve_name(name, std::nullopt); }
 
   /// Containers of one host, running or not.
+  /// For the name of a task, SERVICE.SLOT.ID: how many containers of that service each node has.
+  /// Empty for any other name.
+  std::map<NodeId, std::int64_t> replicas_of(std::string_view name) const;
+
   std::size_t count(const NodeId& node) const;
   std::size_t size() const { return containers_.size(); }
   bool has(const NodeId& node, const std::string& id) const;

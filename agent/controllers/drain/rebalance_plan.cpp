@@ -1,6 +1,7 @@
 #include "agent/controllers/drain/rebalance_plan.hpp"
 
 #include <algorithm>
+#include "agent/state/task_name.hpp"
 #include "placement/scheduler.hpp"
 
 namespace dockherd::agent {
@@ -11,21 +12,21 @@ namespace {
 using MoveCost = std::pair<bool, std::uint64_t>;
 
 /// Empty when none has fewer containers than `below`.
-std::string emptiest_of(const json& hosts, const std::map<std::string, std::int64_t>& counts,
-                        std::int64_t below) {
-  const auto best =
-      placement::best_host(hosts, [&](const json& host) -> std::optional<placement::HostRank> {
-        const auto count = host.is_string() ? counts.find(host.get<std::string>()) : counts.end();
+std::string emptiest_of(const std::vector<std::string>& hosts,
+                        const std::map<std::string, std::int64_t>& counts, std::int64_t below) {
+  const auto best = placement::best_host(
+      hosts, [&](const std::string& host) -> std::optional<placement::HostRank> {
+        const auto count = counts.find(host);
         if (count == counts.end() || count->second >= below) return std::nullopt;
         return placement::HostRank{.load = count->second};
       });
-  return best == hosts.end() ? "" : best->get<std::string>();
+  return best == hosts.end() ? "" : *best;
 }
 
 }  // namespace
 
 json plan_rebalance(std::map<std::string, std::int64_t> counts, const json& candidates,
-                    const config::Rebalancing& bounds) {
+                    const config::Rebalancing& bounds, ReplicaCounts replicas) {
   std::map<std::string, std::multimap<MoveCost, const json*>> leaving;
   for (const json& row : candidates) {
     const MoveCost cost(!find_text(row, "stops_because").empty(), amount_at(row, {"total_bytes"}));
@@ -41,9 +42,16 @@ json plan_rebalance(std::map<std::string, std::int64_t> counts, const json& cand
     auto& rows = fullest->second;
     while (!rows.empty()) {
       const json& row = *rows.extract(rows.begin()).mapped();
-      const std::string to =
-          emptiest_of(member_at(row, {"fits"}), counts, count - bounds.tolerance);
+      std::vector<std::string> hosts = strings_in(member_at(row, {"fits"}));
+      const std::string service(service_of_task_name(find_text(row, "name")));
+      auto& tasks = replicas[service];
+      std::erase_if(hosts, [&](const std::string& host) {
+        return !service.empty() && tasks[host] >= tasks[fullest->first];
+      });
+      const std::string to = emptiest_of(hosts, counts, count - bounds.tolerance);
       if (to.empty()) continue;
+      --tasks[fullest->first];
+      ++tasks[to];
       --count;
       ++counts.at(to);
       moves.push_back(row);

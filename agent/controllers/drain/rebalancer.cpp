@@ -4,6 +4,7 @@
 #include "agent/controllers/drain/move_lists.hpp"
 #include "agent/controllers/drain/rebalance_plan.hpp"
 #include "agent/runtime/replace/move_preview.hpp"
+#include "agent/state/task_name.hpp"
 #include "base/parallel.hpp"
 #include "engine_api/herd/herd_turn.hpp"
 
@@ -54,6 +55,17 @@ asio::awaitable<json> ask_for_moves(Herd& herd, MoveOrders orders) {
   co_return std::move(*rows);
 }
 
+ReplicaCounts count_replicas(const Herd& herd, const json& candidates) {
+  ReplicaCounts replicas;
+  for (const json& row : candidates) {
+    const std::string name = find_text(row, "name"), service(service_of_task_name(name));
+    if (replicas.contains(service)) continue;
+    for (const auto& [node, count] : herd.directory.replicas_of(name))
+      replicas[service][herd.hostname_of(node)] = count;
+  }
+  return replicas;
+}
+
 }  // namespace
 
 asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, bool dry_run,
@@ -74,7 +86,8 @@ asio::awaitable<Result<json>> rebalance(Herd& herd, config::Rebalancing bounds, 
   json candidates = co_await ask_for_moves(herd, calls_for_candidates(counts, bounds));
   for (json& row : candidates)
     if (failed.contains(find_text(row, "id"))) row.erase("fits");
-  json plan = plan_rebalance(std::move(counts), candidates, bounds);
+  json plan =
+      plan_rebalance(std::move(counts), candidates, bounds, count_replicas(herd, candidates));
   if (dry_run) co_return plan;
   MoveOrders orders;
   for (const json& row : plan) {

@@ -33,6 +33,15 @@ asio::awaitable<void> keep_those_with_room(Herd& herd, const MovePlan& plan,
   }
 }
 
+/// Keeps a service's replicas apart, so that it survives the loss of a host.
+void prefer_hosts_without(const std::map<NodeId, std::int64_t>& replicas,
+                          std::vector<FittingHost>& hosts) {
+  const auto rank = [&replicas](const FittingHost& host) {
+    return std::pair(!host.is_preferred, replicas.contains(id_of(host.node)));
+  };
+  std::ranges::stable_sort(hosts, {}, rank);
+}
+
 }  // namespace
 
 asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
@@ -70,6 +79,7 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
     }
   }
   rank_hosts(hosts, herd_, arrivals);
+  prefer_hosts_without(herd_.directory.replicas_of(plan.name), hosts);
   for (auto next = hosts.begin(); next != hosts.end();) {
     std::vector<FittingHost> best(next,
                                   next + std::min(asked_for_room_at_once, hosts.end() - next));
