@@ -45,11 +45,18 @@ json failover_answer(const Store& store, const KnownGroup& group, const Failover
           {"services", services}, {"notes", failover_notes(group, choice)}};
 }
 
+/// Turns PROJECT/NAME, as other commands take it, into Docker's name PROJECT_NAME.
+std::string with_project_prefix(std::string name) {
+  if (const auto slash = name.find('/'); slash != name.npos) name[slash] = '_';
+  return name;
+}
+
 }  // namespace
 
 Error no_such_volume(const std::string& name) {
-  return Error(errc::not_found, "there is no volume " + quote_json(shortened(name, 120)) +
-                                    ": see dockherd volume ls")
+  return Error(errc::not_found,
+               "there is no volume " + quote_json(shortened(name, 120)) +
+                   ": see dockherd volume ls. For a project's volume, use PROJECT/NAME")
       .at_field("name");
 }
 
@@ -60,7 +67,7 @@ bool VolumeService::serves(const WorkloadAction& action) {
 
 std::string VolumeService::volume_called(const std::string& name,
                                          const trust::Principal& caller) const {
-  if (!name.starts_with(cluster_files_prefix)) return name;
+  if (!name.starts_with(cluster_files_prefix)) return with_project_prefix(name);
   const auto cluster =
       find_workload(store_, caller, clusters_prefix, name.substr(cluster_files_prefix.size()));
   return cluster ? home_volume_of(find_text((*cluster)->body, "id")) : name;
@@ -79,7 +86,7 @@ Result<GroupVersion> VolumeService::group_called(const std::string& name,
                                                  const trust::Principal& caller) const {
   GroupVersion group = book_.with_volume(volume_called(name, caller));
   const auto is_called_so = [&name](const GroupContainer& each) {
-    return each.name == name || each.service == name;
+    return each.name == name || each.service == with_project_prefix(name);
   };
   for (const auto& [key, each] : book_.all()) {
     if (group == nullptr && std::ranges::any_of(each->containers, is_called_so)) group = each;
@@ -98,7 +105,8 @@ Result<GroupVersion> VolumeService::group_called(const std::string& name,
         .at_field("name");
   return Error(errc::not_found, "no volume, container or service " +
                                     quote_json(shortened(name, 120)) +
-                                    " has a standby: see dockherd volume ls")
+                                    " has a standby: see dockherd volume ls. For a project's "
+                                    "service, use PROJECT/NAME")
       .at_field("name");
 }
 

@@ -102,7 +102,7 @@ class VolumeCommand final : public HerdCommand {
   }
   CLI::Option* add_volume(CLI::App& command) {
     return add_text(command, "VOLUME", "name", "",
-                    "its name; cluster/NAME for a cluster's shared files");
+                    "its name, PROJECT/NAME, or cluster/NAME for a cluster's shared files");
   }
   void add_secret(CLI::App& command) {
     add_text(command, "--secret", "secret", "NAME",

@@ -146,10 +146,11 @@ Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const s
                                       ": choose one from dockherd volume snapshots");
   if (found.size() == 1) return found.front();
   if (found.empty())
-    return Error(errc::not_found, "the repository has no snapshot " +
-                                      (snapshots.empty() ? "" : shortened(wanted, 70) + " ") +
-                                      "of " + shortened(volume, 120) +
-                                      ": see dockherd volume snapshots");
+    return Error(errc::not_found,
+                 "the repository has no snapshot " +
+                     (snapshots.empty() ? "" : shortened(wanted, 70) + " ") + "of " +
+                     shortened(volume, 120) +
+                     ": see dockherd volume snapshots. For a project's volume, use PROJECT/NAME");
   return Error(errc::ambiguous, "several snapshots begin with " + wanted);
 }
 

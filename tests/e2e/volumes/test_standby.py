@@ -74,6 +74,9 @@ def test_a_service_gets_its_standby_from_a_changed_file_and_fails_over_by_itself
     deploy(standbys, tmp_path, "dockherd.standby: 1, dockherd.standby.interval: 1s, dockherd.failover: auto, dockherd.failover.after: 20s")
     (host,) = standbys.current("shop_rows")
     old = standbys.hosts[standbys.volume("shop_rows")["host"]]
+    for name in ("shop/rows", "shop/db"):
+        planned = standbys.dockherd("failover", name, "--dry-run")
+        assert f"shop_rows: from {old.name}" in planned.out + planned.err
     # A round is no `docker pause`, which would make it unhealthy.
     throughout(lambda: "(healthy)" in old.docker("ps", "--filter", "name=shop_db"), 2, interval=0.3)
     rows = standbys.rows(task_of(standbys))
