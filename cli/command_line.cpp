@@ -20,6 +20,7 @@ namespace dockherd::cli {
 namespace {
 
 constexpr std::string_view program = "dockherd";
+constexpr const char* how_to_list_hosts = "to list the hosts, run \"dockherd nodes\"";
 
 /// Help as CLI11 writes it, with two changes: "[COMMAND...]" ends the usage line of commands that
 /// take a command for a container, and there is never more than one empty line at a time.
@@ -180,6 +181,7 @@ PrintAndExit unknown_command(const std::string& name) {
                 name + " …" + ours + "\n",
             exit_code::usage};
   }
+  if (name == "hosts") return usage_error(how_to_list_hosts, "");
   std::vector<std::string_view> names;
   for (const CommandEntry& known : command_table()) names.push_back(known.name);
   return usage_error("unknown command \"" + name + "\", expected " + suggest(name, names), "");
@@ -210,6 +212,8 @@ PrintAndExit no_subcommand(const CLI::App& app, const std::string& name) {
   }
   const auto left = left_by(app);
   const std::string word = left.empty() ? "" : left.front();
+  if (name == "host" && (word == "ls" || word == "list"))
+    return usage_error(how_to_list_hosts, name);
   return usage_error(word.empty() ? name + " needs a subcommand, expected one of " + join(names)
                                   : "unknown command \"" + name + " " + word + "\", expected " +
                                         suggest(word, {names.begin(), names.end()}),
@@ -253,7 +257,7 @@ CommandLine parse_command(const CommandEntry& entry, std::vector<std::string> ar
       if (left.front().starts_with('-')) return unknown_option(left.front(), *parsed, words);
       const bool runs = parsed->get_option_no_throw("--image") != nullptr;
       return usage_error(
-          "unexpected argument \"" + left.front() + (runs ? "\": a command stands after --" : "\""),
+          "unexpected argument \"" + left.front() + (runs ? "\": put the command after --" : "\""),
           words);
     }
   }

@@ -39,6 +39,12 @@ std::string internal_networks_warning(const TaskRevision& revision) {
          "own subnet. Add a network that is not internal";
 }
 
+/// The label that the user may have meant. That is the label itself if it is spelled correctly.
+std::optional<std::string_view> intended_label(std::string_view label) {
+  if (label == "dockherd.cron") return model::schedule_label;
+  return nearest_word(label, {singleton_label, model::schedule_label, "dockherd.http"});
+}
+
 }  // namespace
 
 std::vector<std::string> warnings_about(const std::string& name, const TaskRevision& revision,
@@ -49,7 +55,7 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
                                     model::unused_option_warning(labels),
                                     internal_networks_warning(revision)};
   for (const auto& [label, value] : labels) {
-    const auto meant = nearest_word(label, {singleton_label, model::schedule_label});
+    const auto meant = intended_label(label);
     if (meant && *meant != label)
       warnings.push_back("the label " + quote_json(label) + " has no effect; did you mean " +
                          std::string(*meant) + "?");

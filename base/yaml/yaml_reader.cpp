@@ -129,7 +129,11 @@ Result<YamlDocument> parse_yaml(std::string_view given, const std::string& file)
     if (const auto tab = line_indented_by_tab(text)) {
       return at_line(file, *tab, "the line begins with a tab; YAML is indented with spaces");
     }
-    return at_line(file, error.mark.line, "invalid YAML: " + error.msg);
+    const bool is_about_alias = error.msg == YAML::ErrorMsg::ALIAS_NOT_FOUND ||
+                                error.msg.starts_with(YAML::ErrorMsg::UNKNOWN_ANCHOR);
+    return at_line(file, error.mark.line,
+                   "invalid YAML: " + error.msg +
+                       (is_about_alias ? "; a value that begins with * needs quotes" : ""));
   } catch (const std::exception& error) {
     return at_line(file, -1, std::string("invalid YAML: ") + error.what());
   }

@@ -60,7 +60,7 @@ Result<int> change_settings(HerdClient& herd, const json& changes) {
   }
   if (!reach.have.empty())
     remark(std::to_string(reach.have.size()) +
-           (reach.have.size() == 1 ? " host has it" : " hosts have it"));
+           (reach.have.size() == 1 ? " host has the change" : " hosts have the change"));
   if (!reach.away.empty())
     remark("these hosts are down, and get the change when they return: " + join(reach.away));
   if (!reach.behind.empty())

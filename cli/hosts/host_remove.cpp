@@ -104,7 +104,8 @@ int remove_host(const HostOptions& options, const std::string& host) {
     print("  remove dockherd with the herd's key; Docker and the firewall's rules stay\n");
   if (!leaving->server)
     print(
-        "  does not answer: what it has is given up. It keeps the herd's key: see \"Changing the "
+        "  does not answer: the herd gives up its containers and volumes. It keeps the herd's key: "
+        "see \"Changing the "
         "key\" in man dockherd.conf\n");
   if (seen->size() > 2 && !has_public_one &&
       is_public_address(text_member(cli::member(listed, leaving->name), "address")))

@@ -34,8 +34,8 @@ Result<std::string> make_own_token(const RemoteHost& server) {
   if (auto done = server.ask_agent(json{{"action", "change-settings"}, {"changes", changes}});
       !done)
     return done.error();
-  print("You are the admin " + name + ". \"dockherd ui\" opens the web UI. Your token is in " +
-        contexts_path().string() + ".\n");
+  print("You are an admin, with the user name " + name +
+        ". \"dockherd ui\" opens the web UI. Your token is in " + contexts_path().string() + ".\n");
   return token.text;
 }
 

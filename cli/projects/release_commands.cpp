@@ -35,13 +35,16 @@ class ReleaseCommand : public HerdCommand {
  protected:
   void declare_arguments(CLI::App& app, const char* number_help) {
     app.add_option("PROJECT", project_, "the project's name (default: the one in this folder)");
+    app.add_option("-p,--project-name", named_, "the same as PROJECT")->type_name("NAME");
     app.add_option("N", number_, number_help)->check(CLI::Range(1, 1'000'000'000).description(""));
   }
 
   int ask(HerdClient& herd) final {
-    if (number_ == 0 && digits_of(project_) > 0 && find_local_project({}))
+    if (number_ == 0 && digits_of(project_) > 0 && (!named_.empty() || find_local_project({})))
       number_ = digits_of(std::exchange(project_, ""));
-    const auto project = find_project_name(herd, project_);
+    if (!named_.empty() && !project_.empty())
+      return complain("PROJECT and -p cannot be used together", exit_code::usage);
+    const auto project = find_project_name(herd, named_.empty() ? project_ : named_);
     return project ? run_for(herd, *project, number_) : complain(project.error());
   }
 
@@ -50,6 +53,7 @@ class ReleaseCommand : public HerdCommand {
 
  private:
   std::string project_;
+  std::string named_;  // With -p.
   std::int64_t number_ = 0;
 };
 

@@ -112,7 +112,9 @@ class BackupCommand final : public HerdCommand {
 
 Result<std::vector<json>> read_backup(const std::string& file) {
   std::ifstream input(file == "-" ? "/dev/stdin" : file);
-  if (!input) return Error(errc::bad_request, file + ": " + std::strerror(errno));
+  if (!input)
+    return Error(errc::bad_request, file + ": " + std::strerror(errno) +
+                                        ". To restore a volume, use \"dockherd volume restore\"");
   std::string line;
   std::getline(input, line);
   const json head = json_or_null(line);
@@ -162,7 +164,8 @@ class RestoreCommand final : public HerdCommand {
         const auto done = restore(herd, std::move(item));
         if (done) print_warnings(*done);
         if (done || done.error().message.find("already exists") != std::string::npos) {
-          print(printable(key) + (done ? ": restored\n" : ": is there, and stays as it is\n"));
+          print(printable(key) +
+                (done ? ": restored\n" : ": already exists, and stays as it is\n"));
         } else if (code = complain(about(key, done.error())); code >= exit_code::no_herd) {
           return code;
         }

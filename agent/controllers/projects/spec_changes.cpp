@@ -43,6 +43,8 @@ constexpr auto words_for_paths = std::to_array<std::pair<std::string_view, std::
     {"/Labels/dockherd.service.hooks", "hooks"},
     {"/Labels/dockherd.service.container-name", "container_name"},
     {"/Labels/dockherd.project.default-limits", "resources"},
+    {"/Labels/com.docker.compose.project.working_dir", "location of the Compose file"},
+    {"/Labels/com.docker.compose.project.config_files", "location of the Compose file"},
     {"/Labels", "labels"},
     {"/UpdateConfig", "update_config"},
     {"/RollbackConfig", "rollback_config"},

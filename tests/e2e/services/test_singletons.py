@@ -90,8 +90,9 @@ def test_on_two_hosts_it_keeps_running_until_its_host_is_forgotten() -> None:
 def test_a_label_that_protects_nothing_gets_a_warning(tmp_path: pathlib.Path) -> None:
     with visited_herd(1) as site:
         docker = Swarm(site.herd, tmp_path).docker
-        typo = docker("service", "create", "-d", "--no-resolve-image", "--replicas=0", "-l", "dockherd.singelton=true", "busybox")
-        assert "did you mean dockherd.singleton?" in typo.err
+        typo = docker("service", "create", "-d", "--no-resolve-image", "--replicas=0", "-l", "dockherd.singelton=true",
+                      "-l", "dockherd.cron=@daily", "-l", "dockherd.https=shop.example.org", "busybox")
+        assert all(f"did you mean dockherd.{label}?" in typo.err for label in ("singleton", "schedule", "http"))
         assert "only on a service" in docker("create", "-l", "dockherd.singleton=true", "busybox").err
 
 

@@ -224,6 +224,7 @@ TEST(ClusterFile, broken_yaml_is_an_error_with_its_line) {
       {"herd: a\n]", "c.yaml"},
       {"]", "c.yaml"},
       {"a 5671]  # b\nc: &d e", "c.yaml"},
+      {"herd: * *", "c.yaml:1: invalid YAML: alias not found after *; a value that begins with *"},
       {"herd:\n\t- a", "c.yaml:2: the line begins with a tab"},
       {"bus:\n  bind: 10.0.0.1\n \tports: 1", "c.yaml:3: the line begins with a tab"},
       {std::string("herd: \0", 7), "c.yaml"},
