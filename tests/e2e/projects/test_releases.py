@@ -42,7 +42,7 @@ class Shop:
         return {task["ID"] for task in self.swarm.tasks(f"shop_{name}")}
 
     def outcomes(self) -> list[str]:
-        return list(self.dockherd("releases", "shop", "--format", "{{.Outcome}}").lines)
+        return list(self.dockherd("releases", "-p", "shop", "--format", "{{.Outcome}}").lines)
 
 
 @pytest.fixture
