@@ -41,8 +41,10 @@ std::string groups_text(const HostGroups& groups) {
 }
 
 Problem absent_host(const std::string& name, const AbsentHost& host) {
-  const std::string if_gone = fmt::format("If it is gone for good, run \"dockherd {} {}\". ",
-                                          host.is_listed ? "host rm --force" : "forget", name);
+  const std::string if_gone = fmt::format(
+      "If it is gone for good, first fail over or restore its volumes, and then run \"dockherd {} "
+      "{}\". ",
+      host.is_listed ? "host rm --force" : "forget", name);
   Problem problem =
       host.reason == AbsentHost::Reason::stopped
           ? make_problem(

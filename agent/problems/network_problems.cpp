@@ -44,7 +44,7 @@ void check_host_networks(const HealthByHost& reports, const HostHealth& report, 
                     name, host),
         "It was created twice. To discard this copy, remove its containers on " + host +
             ", and run:",
-        fmt::format("docker network rm {}/{}", host, name));
+        fmt::format("dockherd docker network rm {}/{}", host, name));
   for (const std::string& other : report.networks_do_not_reach) {
     const std::string pair = pair_of_hosts(host, other);
     if (!reports.contains(other)) continue;

@@ -65,10 +65,10 @@ std::optional<TaskTrouble> trouble_of_task(const Service& service, const Service
   const TaskReport& report = *seen.report;
   if (report.is_paused)
     return TaskTrouble{"its task on " + task.host + " is paused", "", false,
-                       "docker unpause " + service.name_of(task)};
+                       "dockherd docker unpause " + service.name_of(task)};
   if (report.state == "running" && report.is_listening && report.addresses.empty())
     return TaskTrouble{"its task on " + task.host + " was disconnected from its networks", "",
-                       false, "docker service update --force " + service.name};
+                       false, "dockherd docker service update --force " + service.name};
   if (auto trouble = trouble_of_restarts(report, seen.age, service.spec.settings.restart))
     return trouble;
   if (report.state == "running" || task.desired != DesiredState::running) return std::nullopt;
@@ -89,8 +89,8 @@ Problem& add_for_service(const Service& service, Problem problem, Survey& survey
 }
 
 std::vector<std::string> inspection_commands(const Service& service) {
-  return {"docker service ps --no-trunc " + service.name,
-          "docker service logs --tail 50 " + service.name};
+  return {"dockherd docker service ps --no-trunc " + service.name,
+          "dockherd docker service logs --tail 50 " + service.name};
 }
 
 bool is_being_deployed(const Service& service, const ObservedHerdServices& observed) {
@@ -188,7 +188,7 @@ void check_exit(const Service& service, const std::set<std::string>& used_volume
                    is_server ? Severity::warning : Severity::hint,
                    subject + " has exited with 0, and is not restarted",
                    R"(If it is a server, deploy it with "restart: always". To start it now:)",
-                   {"docker service update --force " + service.name}),
+                   {"dockherd docker service update --force " + service.name}),
       survey);
 }
 
@@ -212,7 +212,7 @@ void check_update(const Service& service, const ObservedHerdServices& observed, 
                   make_problem(problem_kinds::update_failed, subject, Severity::warning,
                                subject + ": " + service.update.message,
                                "Update it with a version that works, or go back:",
-                               {"docker service rollback " + service.name}),
+                               {"dockherd docker service rollback " + service.name}),
                   survey);
 }
 

@@ -54,7 +54,7 @@ void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
           problem_kinds::volume_kept, row.name, Severity::warning,
           fmt::format("{} on {} holds the data that {} had before a failover or a restore",
                       row.name, row.host, row.kept),
-          "When you no longer need it, run:", {"docker volume rm " + row.name}));
+          "When you no longer need it, run:", {"dockherd docker volume rm " + row.name}));
       kept.host = row.host;
       kept.owner = row.owner;
     }

@@ -183,7 +183,7 @@ bool HostAdder::show_plan() const {
   for (const std::string& sentence : exposed) print("  " + printable(sentence) + "\n");
   print(
       "--private-ports keeps a new host's own ports off the others' public addresses; \"expose\" "
-      "in conf.json does that for a member.\n");
+      "in conf.json does that for an existing host.\n");
   return changes;
 }
 

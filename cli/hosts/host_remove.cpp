@@ -74,6 +74,21 @@ Result<void> take_out(const Leaving& leaving, const Server* other, bool is_force
   return {};
 }
 
+/// Lists the volumes that the herd knows to be on a host that does not answer.
+void print_volumes_to_recover(const Server& other, const std::string& host) {
+  const auto list = other.remote->ask_agent(json{{"action", "list-volumes"}, {"sizes", false}});
+  if (!list)
+    return print(printable("  its volumes could not be listed: " + list.error().message) + "\n");
+  for (const json& volume : list_member(*list, "volumes")) {
+    if (text_member(volume, "host") != host) continue;
+    const std::string name = text_member(volume, "name");
+    const std::string advice = list_member(volume, "standbys").empty()
+                                   ? "if it has a backup, first run: dockherd volume restore "
+                                   : "first run: dockherd failover ";
+    print(printable("  the volume " + name + " is still on this host; " + advice + name) + "\n");
+  }
+}
+
 int remove_host(const HostOptions& options, const std::string& host) {
   const auto contexts = read_contexts(contexts_path());
   if (!contexts) return complain(contexts.error());
@@ -105,8 +120,8 @@ int remove_host(const HostOptions& options, const std::string& host) {
   if (!leaving->server)
     print(
         "  does not answer: the herd gives up its containers and volumes. It keeps the herd's key: "
-        "see \"Changing the "
-        "key\" in man dockherd.conf\n");
+        "see \"Changing the key\" in man dockherd.conf\n");
+  if (!leaving->server && !is_last) print_volumes_to_recover(*member, leaving->name);
   if (seen->size() > 2 && !has_public_one &&
       is_public_address(text_member(cli::member(listed, leaving->name), "address")))
     print("  no other host has a public address: hosts in different places will lose each other\n");
