@@ -100,6 +100,7 @@ std::vector<std::string> ReleaseStarter::risks_of_draft(const Draft& draft) cons
       continue;
     for (const std::string& route : routes_of_spec(entry.service->spec))
       surroundings.routes[route] = name;
+    if (publishes_web_port(entry.service->spec)) surroundings.web_port_holder = name;
   }
   return risks_of(draft.contents, draft.observed.services, surroundings);
 }

@@ -302,6 +302,9 @@ void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built)
   for (const std::string& warning : warnings_about(service.name, built.revision, access)) {
     if (!contains(known, warning)) built.warnings.push_back(warning);
   }
+  if (auto warning = agent_port_warning(built.revision, herd_.settings.http_address);
+      !warning.empty())
+    built.warnings.push_back(std::move(warning));
   for (const auto& [network, address] : fixed_addresses_of(built.revision)) {
     for (const auto& [name, entry] : book_.all()) {
       if (name != service.name && has_virtual_address(*entry.service, network, address))

@@ -75,4 +75,15 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
   return warnings;
 }
 
+std::string agent_port_warning(const TaskRevision& revision, const std::string& agent_address) {
+  if (agent_address.starts_with("127.") || agent_address.starts_with("[::1]")) return "";
+  for (const model::PortConfig& port : revision.ports) {
+    const std::string number = std::to_string(port.published);
+    if (port.protocol == "tcp" && port.published != 0 && agent_address.ends_with(":" + number))
+      return "dockherd itself listens on port " + number +
+             ", so clients will not reach this service there. Publish another port";
+  }
+  return "";
+}
+
 }  // namespace dockherd::agent

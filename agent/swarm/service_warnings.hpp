@@ -13,4 +13,8 @@ struct SocketAccess {
 std::vector<std::string> warnings_about(const std::string& name, const TaskRevision& revision,
                                         SocketAccess access);
 
+/// Empty unless the service publishes the port at which the agent serves other machines.
+/// `agent_address` is ADDRESS:PORT.
+std::string agent_port_warning(const TaskRevision& revision, const std::string& agent_address);
+
 }  // namespace dockherd::agent

@@ -54,7 +54,28 @@ std::string other_project_risk(const ReleaseContents& contents, const ObservedSe
       previous.empty() ? "" : ", and the project was last deployed from " + previous);
 }
 
+std::string hidden_route_risk(const model::ServiceSpec& before, const model::ServiceSpec& spec,
+                              const ReleaseSurroundings& surroundings) {
+  if (!surroundings.routes.empty() && publishes_web_port(spec) && !publishes_web_port(before))
+    return fmt::format(
+        "{} publishes port 80 or 443, so it takes the requests of all HTTP routes, such as those "
+        "of {}. Give it the label dockherd.http instead",
+        spec.key, surroundings.routes.begin()->second);
+  if (!surroundings.web_port_holder.empty() && !routes_of_spec(spec).empty() &&
+      routes_of_spec(before).empty())
+    return fmt::format(
+        "{} publishes port 80 or 443, so it takes the requests for the HTTP routes of {}",
+        surroundings.web_port_holder, spec.key);
+  return "";
+}
+
 }  // namespace
+
+bool publishes_web_port(const model::ServiceSpec& spec) {
+  return std::ranges::any_of(spec.ports, [](const model::PortConfig& port) {
+    return port.protocol == "tcp" && (port.published == 80 || port.published == 443);
+  });
+}
 
 std::vector<std::string> routes_of_spec(const model::ServiceSpec& spec) {
   return model::read_web_names(spec.task_label(model::web_label));
@@ -100,6 +121,7 @@ std::vector<std::string> risks_of(const ReleaseContents& contents, const Observe
                                           ? services.at(service.name()).record->spec
                                           : model::ServiceSpec();
     risks.push_back(model::shared_volume_risk(before, service.spec));
+    risks.push_back(hidden_route_risk(before, service.spec, surroundings));
     const std::vector<std::string> known = routes_of_spec(before);
     for (const std::string& route : routes_of_spec(service.spec)) {
       const auto other = surroundings.routes.find(route);
