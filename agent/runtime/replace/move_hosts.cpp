@@ -1,6 +1,7 @@
 #include "agent/runtime/replace/move_hosts.hpp"
 
 #include <algorithm>
+#include "agent/runtime/replace/replica_spread.hpp"
 #include "base/network_names.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "placement/scheduler.hpp"
@@ -31,15 +32,6 @@ asio::awaitable<void> keep_those_with_room(Herd& herd, const MovePlan& plan,
     std::erase_if(hosts,
                   [id = answer.node.hex()](const auto& host) { return host.node.view.id == id; });
   }
-}
-
-/// Keeps a service's replicas apart, so that it survives the loss of a host.
-void prefer_hosts_without(const std::map<NodeId, std::int64_t>& replicas,
-                          std::vector<FittingHost>& hosts) {
-  const auto rank = [&replicas](const FittingHost& host) {
-    return std::pair(!host.is_preferred, replicas.contains(id_of(host.node)));
-  };
-  std::ranges::stable_sort(hosts, {}, rank);
 }
 
 }  // namespace
