@@ -36,7 +36,7 @@ struct Type {
 
 constexpr std::uint64_t any_size = std::numeric_limits<std::uint64_t>::max();
 
-constexpr Type text{Shape::text, "a text"};
+constexpr Type text{Shape::text, "a string"};
 constexpr Type flag{Shape::flag, "true or false"};
 constexpr Type whole{Shape::whole, "a whole number"};
 constexpr Type count{Shape::whole, "a whole number from 0", 0, any_size};
@@ -59,7 +59,7 @@ constexpr Type record_of(std::span<const Field> fields, std::string_view expecte
   return {Shape::record, expected, 0, 0, nullptr, fields};
 }
 
-constexpr Type texts = list_of(text, "a list of texts");
+constexpr Type texts = list_of(text, "a list of strings");
 constexpr Type lists = list_of(texts, "a list of lists of strings");
 constexpr Type counts = list_of(count, "a list of whole numbers");
 constexpr Type pairs = map_of(text, "an object of strings");

@@ -47,7 +47,7 @@ TEST_F(ConfigReportTest, says_what_would_be_done_and_which_template_is_broken) {
   EXPECT_THAT(good.faults, testing::IsEmpty());
   for (const char* expected :
        {"hostname    alpha\n", "unix:///var/run/docker.sock", "http://127.0.0.1:8080", "web: good",
-        "gossip      off", "no: without a key, loopback only", "main chose"}) {
+        "gossip      off", "no: without a key, loopback only", "main selected"}) {
     EXPECT_THAT(good.text, HasSubstr(expected));
   }
   write("templates/bad.json", "{");

@@ -71,7 +71,7 @@ TEST(ComposeProject, is_refused_with_the_key_and_what_is_expected) {
       {"{image: '${TAG:?name a tag}'}", "name a tag"},
       {"{image: a, depends_on: [db]}", "db"},
       {"{image: a, volumes: ['rows:/data']}", "rows"},
-      {"{image: a, extends: web}", "circle"},
+      {"{image: a, extends: web}", "cycle"},
       {"{image: a, env_file: missing.env}", "missing.env"},
       {"{command: x}", "image"}};
   for (const auto& [service, error] : cases) {

@@ -76,8 +76,9 @@ TEST(ConfFile, the_new_keys_are_read) {
 }
 
 TEST(ConfFile, main_and_services_may_have_any_type) {
-  EXPECT_THAT(parsed_conf(R"({"main": 5})").notes, ElementsAre(HasSubstr("main chose")));
-  EXPECT_THAT(parsed_conf(R"({"services": {}})").notes, ElementsAre(HasSubstr("services chose")));
+  EXPECT_THAT(parsed_conf(R"({"main": 5})").notes, ElementsAre(HasSubstr("main selected")));
+  EXPECT_THAT(parsed_conf(R"({"services": {}})").notes,
+              ElementsAre(HasSubstr("services selected")));
 }
 
 TEST(ConfFile, one_of_host_and_port_is_completed_as_dockermod_did) {

@@ -37,10 +37,10 @@ TEST(CreateBody, a_type_that_no_daemon_takes_is_refused_by_its_place) {
     const char* place;
     const char* said;
   } cases[] = {
-      {R"({"Image": 5})", "Image", "a text, got the number 5"},
+      {R"({"Image": 5})", "Image", "a string, got the number 5"},
       {R"({"Env": {"A": "b"}})", "Env", "a list of strings, got an object"},
-      {R"({"Env": ["A=b", 5]})", "Env[1]", "a text"},
-      {R"({"Labels": {"a": 1}})", "Labels.a", "a text"},
+      {R"({"Env": ["A=b", 5]})", "Env[1]", "a string"},
+      {R"({"Labels": {"a": 1}})", "Labels.a", "a string"},
       {R"({"Tty": "true"})", "Tty", "true or false, got \"true\""},
       {R"({"HostConfig": {"Memory": "64m"}})", "HostConfig.Memory", "of bytes, got \"64m\""},
       {R"({"HostConfig": {"Memory": 64.0}})", "HostConfig.Memory", "the fraction"},
@@ -48,7 +48,7 @@ TEST(CreateBody, a_type_that_no_daemon_takes_is_refused_by_its_place) {
       {R"({"HostConfig": {"BlkioWeight": 70000}})", "HostConfig.BlkioWeight", "65535"},
       {R"({"HostConfig": {"Mounts": {"Type": "bind"}}})", "HostConfig.Mounts", "a list of objects"},
       {R"({"HostConfig": {"PortBindings": {"80/tcp": [{"HostPort": 80}]}}})",
-       "HostConfig.PortBindings.80/tcp[0].HostPort", "a text, got the number 80"},
+       "HostConfig.PortBindings.80/tcp[0].HostPort", "a string, got the number 80"},
       {R"({"Healthcheck": {"Interval": "30s"}})", "Healthcheck.Interval", "nanoseconds"},
       {"[]", "", "the body must be an object"},
   };

@@ -113,7 +113,9 @@ TEST(ImagePull, a_pull_that_does_not_end_in_time_is_a_failure_that_says_so) {
   EXPECT_LT(herd.time().now() - asked, 60s);
   EXPECT_EQ(answer.body["summary"]["failed"], 4) << answer.body;
   for (const json& envelope : answer.body["containers"]) {
-    EXPECT_THAT(envelope["error"].get<std::string>(), HasSubstr("still being pulled")) << envelope;
+    EXPECT_THAT(envelope["error"].get<std::string>(),
+                testing::ContainsRegex("the pull timed out|still being pulled"))
+        << envelope;
     EXPECT_TRUE(envelope.contains("dockerInstance")) << envelope;
   }
   EXPECT_EQ(herd.total(), 0u);

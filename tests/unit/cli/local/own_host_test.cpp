@@ -167,7 +167,7 @@ TEST_F(OwnFiles, that_the_running_agent_has_not_read_are_said) {
   view.users_file = "";
   EXPECT_THAT(said(), problem("users file", "systemctl reload dockherd"));
   view.key = "";
-  EXPECT_THAT(said(), problem("herd's key", "systemctl restart dockherd"));
+  EXPECT_THAT(said(), problem("key file", "systemctl restart dockherd"));
   EXPECT_THAT(check_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());
   view.key = key.id();
   EXPECT_THAT(check_running_agent(folder / "conf.json", {{"h2", view}}), IsEmpty());

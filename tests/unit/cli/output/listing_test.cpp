@@ -62,7 +62,7 @@ TEST(TlsAdvice, fits_what_went_wrong) {
               HasSubstr("--tls-ca"));
   EXPECT_THAT(*tls_advice(CURLE_PEER_FAILED_VERIFICATION,
                           "SSL: no alternative certificate subject name matches target host name"),
-              HasSubstr("by a name"));
+              HasSubstr("use a host name"));
   EXPECT_EQ(tls_advice(CURLE_COULDNT_CONNECT, "Connection refused"), std::nullopt);
 }
 

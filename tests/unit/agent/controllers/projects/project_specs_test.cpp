@@ -104,7 +104,7 @@ TEST_F(ProjectSpecsTest, what_is_only_read_travels_and_what_is_written_to_is_a_v
       << "with a place for the inner mount";
   EXPECT_EQ(mounts_of(specs.services[0])[0]["Source"], "shop_uploads.local");
   EXPECT_EQ(mounts_of(specs.services[0])[1]["Source"], "shop_rows.local");
-  EXPECT_THAT(specs.remarks, ElementsAre(testing::EndsWith("true}: ./site.conf")));
+  EXPECT_THAT(specs.remarks, ElementsAre(testing::EndsWith("writable: ./site.conf")));
 
   const json before = web_with(keys);
   put_folder("/shop/html", "index.html", "two");
