@@ -44,7 +44,7 @@ def test_a_pull_that_takes_longer_than_a_pull_may_is_a_failure_that_says_so():
     with herd_with(endless, newContainerTimeout=1000, pullTimeout=1500) as herd:
         reply = herd.agents[0].action("create-container", image="alpine")
         assert reply.status == 404, reply
-        assert "still being pulled" in reply.json["error"]
+        assert "the pull timed out" in reply.json["error"]
         assert herd.agents[0].action("list-containers").json["Response"]["Body"] == []
 
 
