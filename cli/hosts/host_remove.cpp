@@ -1,6 +1,8 @@
 // `dockherd host rm`: drains a host, takes the package and the key off it, and strikes it from the
 // list.
 
+#include <fmt/format.h>
+
 #include "base/address.hpp"
 #include "cli/hosts/host_scripts.hpp"
 #include "cli/hosts/own_contexts.hpp"
@@ -85,7 +87,8 @@ void print_volumes_to_recover(const Server& other, const std::string& host) {
     const std::string advice = list_member(volume, "standbys").empty()
                                    ? "if it has a backup, first run: dockherd volume restore "
                                    : "first run: dockherd failover ";
-    print(printable("  the volume " + name + " is still on this host; " + advice + name) + "\n");
+    print(printable(fmt::format("  the volume {0} is still on this host; {1}{0}", name, advice)) +
+          "\n");
   }
 }
 
