@@ -69,6 +69,7 @@ REWORDED = {
     "the restore broke off at": "the restore was interrupted at",
     "finds no names of other hosts": "cannot resolve containers on other hosts",
     "Mostly the name": "Usually the name",
+    "shop_app: is there": "shop_app: already exists",
     '"did not end in time" in reply': '"the pull timed out" in reply',
     "will have it on returning": "get the change when they return",
     '"answers nothing" in': '"does not answer" in',

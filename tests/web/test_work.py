@@ -107,7 +107,7 @@ def test_a_compose_file_is_planned_deployed_edited_and_rolled_back(work: Working
     page.get_by_label("Project").fill("shop")
     page.get_by_label("Compose file").fill(file.replace("init", "inti"))
     page.button("Show the plan").click()
-    page.sees("services.web.inti is no key")
+    page.sees("services.web.inti is not a valid key")
     for release, step in (("1", "create web"), ("2", "update web: environment RELEASE")):
         page.get_by_label("Compose file").fill(file.replace("RELEASE: 1", f"RELEASE: {release}"))
         page.button("Show the plan").click()

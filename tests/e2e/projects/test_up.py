@@ -173,7 +173,7 @@ def test_a_backup_brings_all_back_to_an_empty_herd(plain: Swarm, tmp_path: pathl
 
     ended = dockherd("restore", backup, check=False)
     assert ended.code == 1 and "service/shop_db: it had the volume shop_rows" in ended.err, ended
-    assert "service/shop_app: is there" in dockherd("restore", backup, "--empty-volumes").out
+    assert "service/shop_app: already exists" in dockherd("restore", backup, "--empty-volumes").out
     assert "nothing has changed" in dockherd("up", shop).out
     until(lambda: client.request(plain.hosts[0].address, 8090, target="/word", timeout=5).text == "hush-hush", 30)
     assert plain.herd.job("nightly")["state"] == "scheduled" and plain.herd.cluster("lab", "ready")
