@@ -68,6 +68,7 @@ REWORDED = {
     "runs on the volume: stop it first": "is using the volume: stop it first",
     "the restore broke off at": "the restore was interrupted at",
     "finds no names of other hosts": "cannot resolve containers on other hosts",
+    '"cut off" in dockherd("restore"': '"truncated" in dockherd("restore"',
     "Mostly the name": "Usually the name",
     "shop_app: is there": "shop_app: already exists",
     '"did not end in time" in reply': '"the pull timed out" in reply',

@@ -178,7 +178,7 @@ def test_a_backup_brings_all_back_to_an_empty_herd(plain: Swarm, tmp_path: pathl
     until(lambda: client.request(plain.hosts[0].address, 8090, target="/word", timeout=5).text == "hush-hush", 30)
     assert plain.herd.job("nightly")["state"] == "scheduled" and plain.herd.cluster("lab", "ready")
     backup.write_text(backup.read_text()[:-20])
-    assert "cut off" in dockherd("restore", backup, check=False).err
+    assert "truncated" in dockherd("restore", backup, check=False).err
     plain.herd.clear()
     dockherd("down", "shop", "-v")
 
