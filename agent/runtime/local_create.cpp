@@ -21,6 +21,7 @@
 #include "docker_client/docker_requests.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "http_api/responses.hpp"
+#include "model/unknown_labels.hpp"
 #include "placement/cpu_weight.hpp"
 #include "placement/create_rules.hpp"
 #include "placement/volume_policy.hpp"
@@ -208,10 +209,11 @@ asio::awaitable<ActionReply> ActionExecutor::create_checked(CreateGuard::Checked
   if (response->ok()) {
     std::vector<std::string> warnings(2, warning);
     warnings.back() = co_await rescheduling_warning(action.body, created, deadline);
-    warnings.push_back(
-        placement::misplaced_label_warning(labels_in(member_at(action.body, {"Labels"}))));
+    const auto labels = labels_in(member_at(action.body, {"Labels"}));
+    warnings.push_back(placement::misplaced_label_warning(labels));
     warnings.insert(warnings.end(), checked.warnings.begin(), checked.warnings.end());
-    warnings.push_back(model::unused_option_warning(labels_in(member_at(action.body, {"Labels"}))));
+    warnings.push_back(model::unused_option_warning(labels));
+    std::ranges::move(model::unknown_label_warnings(labels), std::back_inserter(warnings));
     if (text_at(action.body, {"Labels", singleton_label}) == "true" &&
         text_at(action.body, {"Labels", swarm_task_label}).empty())
       warnings.push_back(std::string("the label ") + singleton_label + " works only on a service");

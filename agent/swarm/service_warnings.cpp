@@ -2,12 +2,12 @@
 
 #include "agent/controllers/services/task_body.hpp"
 #include "agent/controllers/services/task_socket.hpp"
+#include "base/address.hpp"
 #include "base/project_labels.hpp"
-#include "base/service_names.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "model/constraints.hpp"
 #include "model/route_options.hpp"
+#include "model/unknown_labels.hpp"
 #include "placement/volume_policy.hpp"
 
 namespace dockherd::agent {
@@ -39,12 +39,6 @@ std::string internal_networks_warning(const TaskRevision& revision) {
          "own subnet. Add a network that is not internal";
 }
 
-/// The label that the user may have meant. That is the label itself if it is spelled correctly.
-std::optional<std::string_view> intended_label(std::string_view label) {
-  if (label == "dockherd.cron") return model::schedule_label;
-  return nearest_word(label, {singleton_label, model::schedule_label, "dockherd.http"});
-}
-
 }  // namespace
 
 std::vector<std::string> warnings_about(const std::string& name, const TaskRevision& revision,
@@ -54,12 +48,7 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
   std::vector<std::string> warnings{placement::misplaced_label_warning(labels),
                                     model::unused_option_warning(labels),
                                     internal_networks_warning(revision)};
-  for (const auto& [label, value] : labels) {
-    const auto meant = intended_label(label);
-    if (meant && *meant != label)
-      warnings.push_back("the label " + quote_json(label) + " has no effect; did you mean " +
-                         std::string(*meant) + "?");
-  }
+  std::ranges::move(model::unknown_label_warnings(labels), std::back_inserter(warnings));
   for (const std::string& key : revision.task.spread_over) {
     if (!model::is_label_key(key))
       warnings.push_back(
@@ -76,11 +65,11 @@ std::vector<std::string> warnings_about(const std::string& name, const TaskRevis
 }
 
 std::string agent_port_warning(const TaskRevision& revision, const std::string& agent_address) {
-  if (agent_address.starts_with("127.") || agent_address.starts_with("[::1]")) return "";
+  const auto agent = parse_host_port(agent_address, 0);
+  if (!agent || agent->port == 0 || is_loopback(agent->host)) return "";
   for (const model::PortConfig& port : revision.ports) {
-    const std::string number = std::to_string(port.published);
-    if (port.protocol == "tcp" && port.published != 0 && agent_address.ends_with(":" + number))
-      return "dockherd itself listens on port " + number +
+    if (port.protocol == "tcp" && port.published == agent->port)
+      return "dockherd itself listens on port " + std::to_string(agent->port) +
              ", so clients will not reach this service there. Publish another port";
   }
   return "";

@@ -32,10 +32,12 @@ def test_the_readme_of_a_folder_names_its_headers() -> None:
 
 def test_the_reference_has_every_label_of_the_code() -> None:
     sources = [read(path) for path in project_files() if path.suffix in (".hpp", ".cpp") and path.parts[0] not in ("tests", "bench")]
-    labels = set(re.findall(r'"(dockherd\.[a-z][a-z.-]*)"', "".join(sources))) - {"dockherd.borrowed", "dockherd.cron", "dockherd.internal", "dockherd.token."}
+    labels = set(re.findall(r'"(dockherd\.[a-z][a-z.-]*)"', "".join(sources))) - {"dockherd.borrowed", "dockherd.internal", "dockherd.token."}
     assert len(labels) > 30
     reference = read(pathlib.Path("docs/reference/labels.md"))
     assert_none(sorted(label for label in labels if f"`{label}" not in reference))
+    known = re.findall(r'"([a-z-]+)"', read(pathlib.Path("model/unknown_labels.cpp")))
+    assert set(known) == {label.split(".")[1] for label in labels}
 
 
 def test_every_block_of_commands_says_who_runs_it():

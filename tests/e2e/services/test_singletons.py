@@ -91,9 +91,10 @@ def test_a_label_that_protects_nothing_gets_a_warning(tmp_path: pathlib.Path) ->
     with visited_herd(1) as site:
         docker = Swarm(site.herd, tmp_path).docker
         typo = docker("service", "create", "-d", "--no-resolve-image", "--replicas=0", "-l", "dockherd.singelton=true",
-                      "-l", "dockherd.cron=@daily", "-l", "dockherd.https=shop.example.org", "busybox")
+                      "-l", "dockherd.shedule=@daily", "-l", "dockherd.https=shop.example.org", "busybox")
         assert all(f"did you mean dockherd.{label}?" in typo.err for label in ("singleton", "schedule", "http"))
         assert "only on a service" in docker("create", "-l", "dockherd.singleton=true", "busybox").err
+        assert "has no effect" in docker("create", "-l", "dockherd.cron=@daily", "busybox").err
 
 
 def test_a_task_without_volumes_is_not_said_to_wait_for_them() -> None:
