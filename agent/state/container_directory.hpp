@@ -57,11 +57,11 @@ class ContainerDirectory {
   /// Containers of exactly that name, anywhere; the first 16 by id.
   Resolution named(std::string_view name) const { return resolve_name(name, std::nullopt); }
 
-  /// Containers of one host, running or not.
   /// For the name of a task, SERVICE.SLOT.ID: how many containers of that service each node has.
+  /// Stopped containers count too, because the directory does not know their states.
   /// Empty for any other name.
   std::map<NodeId, std::int64_t> replicas_of(std::string_view name) const;
-
+  /// Containers of one host, running or not.
   std::size_t count(const NodeId& node) const;
   std::size_t size() const { return containers_.size(); }
   bool has(const NodeId& node, const std::string& id) const;

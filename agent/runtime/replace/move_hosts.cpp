@@ -1,7 +1,6 @@
 #include "agent/runtime/replace/move_hosts.hpp"
 
 #include <algorithm>
-#include "agent/runtime/replace/replica_spread.hpp"
 #include "base/network_names.hpp"
 #include "engine_api/herd/owned_view.hpp"
 #include "placement/scheduler.hpp"
@@ -70,8 +69,7 @@ asio::awaitable<Result<std::vector<FittingHost>>> MoveHosts::fitting_hosts(
       hosts.push_back({std::move(node), choice.preferred.empty() || choice.preferred.contains(id)});
     }
   }
-  rank_hosts(hosts, herd_, arrivals);
-  prefer_hosts_without(herd_.directory.replicas_of(plan.name), hosts);
+  rank_hosts(hosts, herd_, arrivals, plan.name);
   for (auto next = hosts.begin(); next != hosts.end();) {
     std::vector<FittingHost> best(next,
                                   next + std::min(asked_for_room_at_once, hosts.end() - next));
@@ -122,22 +120,22 @@ std::vector<FittingHost> MoveHosts::for_volume(const std::string& named) const {
         (named.empty() || node.view.name == named))
       hosts.push_back({std::move(node), true});
   }
-  rank_hosts(hosts, herd_, Arrivals());
+  rank_hosts(hosts, herd_, Arrivals(), "");
   return hosts;
 }
 
-void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals) {
+void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals,
+                std::string_view container) {
   for (FittingHost& host : hosts) {
     const auto coming = arrivals.find(host.node.view.name);
     host.node.containers =
         herd.directory.count(id_of(host.node)) + (coming == arrivals.end() ? 0 : coming->second);
   }
-  const auto rank = [](const FittingHost& host) {
-    return placement::HostRank{!host.is_preferred, 0,
+  const auto replicas = herd.directory.replicas_of(container);
+  std::ranges::stable_sort(hosts, {}, [&replicas](const FittingHost& host) {
+    return placement::HostRank{!host.is_preferred, replicas.count(id_of(host.node)),
                                static_cast<std::int64_t>(host.node.containers)};
-  };
-  std::ranges::stable_sort(hosts,
-                           [&rank](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  });
 }
 
 asio::awaitable<Result<void>> MoveHosts::share_networks() const {

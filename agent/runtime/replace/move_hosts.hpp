@@ -41,6 +41,9 @@ class MoveHosts {
   HostChooser& chooser_;
 };
 
-void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals);
+/// Sorts the best hosts first: those that the container prefers, then those without a replica of
+/// its service, then the emptiest.
+void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals,
+                std::string_view container);
 
 }  // namespace dockherd::agent

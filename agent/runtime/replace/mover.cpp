@@ -7,7 +7,6 @@
 #include "agent/runtime/replace/move_preview.hpp"
 #include "agent/runtime/replace/new_record.hpp"
 #include "agent/runtime/replace/plan_reader.hpp"
-#include "agent/runtime/replace/replica_spread.hpp"
 #include "agent/runtime/replace/unused_volumes.hpp"
 #include "agent/runtime/replace/update_body.hpp"
 #include "base/hex.hpp"
@@ -182,8 +181,7 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
     if (!other->arriving_name.empty() && !herd_.directory.named(other->arriving_name).found())
       ++arrivals[other->to];
   }
-  rank_hosts(*hosts, herd_, arrivals);
-  prefer_hosts_without(herd_.directory.replicas_of(plans->front().name), *hosts);
+  rank_hosts(*hosts, herd_, arrivals, plans->front().name);
   prefer_standbys(*hosts, plans->front().copied_volume_names());
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts->size(), most_hosts_tried); ++i)
