@@ -61,12 +61,26 @@ std::string hidden_route_risk(const model::ServiceSpec& before, const model::Ser
         "{} publishes port 80 or 443, so it takes the requests of all HTTP routes, such as those "
         "of {}. Give it the label dockherd.http instead",
         spec.key, surroundings.routes.begin()->second);
-  if (!surroundings.web_port_holder.empty() && !routes_of_spec(spec).empty() &&
-      routes_of_spec(before).empty())
+  if (!surroundings.web_port_holder.empty() && !publishes_web_port(spec) &&
+      !routes_of_spec(spec).empty() && routes_of_spec(before).empty())
     return fmt::format(
         "{} publishes port 80 or 443, so it takes the requests for the HTTP routes of {}",
         surroundings.web_port_holder, spec.key);
   return "";
+}
+
+/// Adds the release's own routes and ports. A service does not hide its own routes.
+ReleaseSurroundings with_own_services(ReleaseSurroundings surroundings,
+                                      const ReleaseContents& contents) {
+  for (const model::ReleaseService& service : contents.services) {
+    if (publishes_web_port(service.spec)) {
+      surroundings.web_port_holder = service.spec.key;
+      continue;
+    }
+    for (const std::string& route : routes_of_spec(service.spec))
+      surroundings.routes.emplace(route, service.spec.key);
+  }
+  return surroundings;
 }
 
 }  // namespace
@@ -116,12 +130,13 @@ Result<void> check_release(const std::string& project, const ReleaseContents& co
 std::vector<std::string> risks_of(const ReleaseContents& contents, const ObservedServices& services,
                                   const ReleaseSurroundings& surroundings) {
   std::vector<std::string> risks{other_project_risk(contents, services, surroundings)};
+  const ReleaseSurroundings afterwards = with_own_services(surroundings, contents);
   for (const model::ReleaseService& service : contents.services) {
     const model::ServiceSpec before = services.contains(service.name())
                                           ? services.at(service.name()).record->spec
                                           : model::ServiceSpec();
     risks.push_back(model::shared_volume_risk(before, service.spec));
-    risks.push_back(hidden_route_risk(before, service.spec, surroundings));
+    risks.push_back(hidden_route_risk(before, service.spec, afterwards));
     const std::vector<std::string> known = routes_of_spec(before);
     for (const std::string& route : routes_of_spec(service.spec)) {
       const auto other = surroundings.routes.find(route);

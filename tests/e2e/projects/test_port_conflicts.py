@@ -20,3 +20,7 @@ def test_ports_that_hide_routes_or_belong_to_the_agent_get_a_warning(tmp_path: p
         assert "dockherd itself listens on port 8080" in warnings_of("tool", ports=["8080:80"])
         assert "takes the requests of all HTTP routes, such as those of shop_web" in warnings_of("tool", ports=["80:80"])
         assert "tool_web publishes port 80" in warnings_of("blog", labels={"dockherd.http": "blog.example.org"})
+
+        (file := tmp_path / "both.yaml").write_text(json.dumps({"name": "both", "services": {
+            "web": {"image": "busybox", "labels": {"dockherd.http": "both.example.org"}}, "proxy": {"image": "busybox", "ports": ["443:443"]}}}))
+        assert "proxy publishes port 80 or 443, so it takes the requests for the HTTP routes of web" in dockherd("up", "--dry-run", "-f", file).err
