@@ -17,6 +17,7 @@
 #include <zmq.hpp>
 
 #include "base/task_group.hpp"
+#include "bus/curve.hpp"
 #include "bus/event_bus.hpp"
 #include "bus/zmq_transport.hpp"
 
@@ -29,7 +30,14 @@ struct Options {
   unsigned rounds = 5;
   unsigned requests = 3'000;
   std::size_t bytes = 200;
+  trust::HerdKeys keys;  ///< If there is one, both kinds of sockets encrypt with CURVE.
 };
+
+using SharedKeys = std::shared_ptr<const bus::BusKeys>;
+
+SharedKeys new_keys(const Options& options) {
+  return options.keys.empty() ? nullptr : std::make_shared<const bus::BusKeys>(options.keys);
+}
 
 double median(std::vector<double> values) {
   std::sort(values.begin(), values.end());
@@ -45,8 +53,12 @@ double microseconds_since(Steady::time_point begin) {
 /// One side: reads at its ROUTER, writes through a DEALER to the other's.
 class BareNode {
  public:
-  explicit BareNode(zmq::context_t& context)
+  BareNode(zmq::context_t& context, const SharedKeys& keys)
       : router_(context, zmq::socket_type::router), dealer_(context, zmq::socket_type::dealer) {
+    if (keys) {
+      bus::serve_with(router_, *keys);
+      bus::connect_with(dealer_, *keys, 0);
+    }
     router_.bind("tcp://127.0.0.1:*");
   }
   std::string endpoint() { return router_.get(zmq::sockopt::last_endpoint); }
@@ -68,8 +80,8 @@ class BareNode {
 double bare_round(const Options& options) {
   zmq::context_t here(1);
   zmq::context_t there(1);
-  BareNode asking(here);
-  BareNode answering(there);
+  BareNode asking(here, new_keys(options));
+  BareNode answering(there, new_keys(options));
   asking.connect(answering.endpoint());
   answering.connect(asking.endpoint());
   const unsigned warm_up = options.requests / 10;
@@ -105,8 +117,11 @@ class Introduction final : public bus::Discovery {
   bus::DiscoveryListener* listener_ = nullptr;
 };
 
-std::unique_ptr<bus::ZmqTransport> open_transport(asio::io_context& context, const NodeId& id) {
-  auto opened = bus::ZmqTransport::open(context.get_executor(), id, {}, null_logger());
+std::unique_ptr<bus::ZmqTransport> open_transport(asio::io_context& context, const NodeId& id,
+                                                  const SharedKeys& keys) {
+  bus::ZmqTransportSettings settings;
+  settings.keys = keys;
+  auto opened = bus::ZmqTransport::open(context.get_executor(), id, settings, null_logger());
   if (!opened) throw std::runtime_error(opened.error().message);
   return std::move(*opened);
 }
@@ -127,9 +142,9 @@ NodeId new_id() {
 /// A host that answers every request with the request's body, in a thread of its own.
 class BusNode {
  public:
-  explicit BusNode(const std::string& name)
-      : id_(new_id()),
-        transport_(open_transport(context_, id_)),
+  BusNode(const std::string& name, const SharedKeys& keys)
+      : id_(keys ? keys->node() : new_id()),
+        transport_(open_transport(context_, id_, keys)),
         bus_(context_.get_executor(), clock_, *transport_, {&introduction_}, settings_of(id_, name),
              1, null_logger()),
         tasks_(context_.get_executor(), null_logger()) {
@@ -185,8 +200,8 @@ class BusNode {
 };
 
 double bus_round(const Options& options) {
-  BusNode asking("asking");
-  BusNode answering("answering");
+  BusNode asking("asking", new_keys(options));
+  BusNode answering("answering", new_keys(options));
   asking.introduce(answering.id(), answering.endpoint());
   answering.introduce(asking.id(), asking.endpoint());
   std::promise<double> result;
@@ -215,6 +230,8 @@ int main(int argc, char** argv) {
   app.add_option("--rounds", options.rounds);
   app.add_option("--requests", options.requests, "In each round");
   app.add_option("--bytes", options.bytes, "Of the body")->check(CLI::Range(16, 1'000'000));
+  app.add_flag_callback(
+      "--key", [&options] { options.keys = {trust::HerdKey::generate()}; }, "Encrypt");
   CLI11_PARSE(app, argc, argv);
   std::vector<double> bare;
   std::vector<double> bus;
