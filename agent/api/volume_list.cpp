@@ -145,6 +145,9 @@ asio::awaitable<void> VolumeList::add_groups(std::map<std::string, json>& rows, 
     sight.copies = std::move(copies[key]);
     sight.is_primary_away = herd_.nodes.named(group->primary).empty();
     sight.are_sizes_new = are_sizes_new;
+    for (const std::string& host : {group->primary, group->moving_to}) {
+      if (store_.is_forgotten(host)) sight.forgotten.insert(host);
+    }
     for (const StandbyHost& standby : group->standbys) {
       if (store_.is_forgotten(standby.host)) sight.forgotten.insert(standby.host);
     }

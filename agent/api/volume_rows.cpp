@@ -2,6 +2,7 @@
 
 #include "agent/controllers/standby/backup_plan.hpp"
 #include "agent/controllers/standby/failover_plan.hpp"
+#include "agent/controllers/standby/stranded_group.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "base/durations.hpp"
 #include "base/object_text.hpp"
@@ -85,6 +86,11 @@ json backup_row(const GroupSight& sight, json& problems) {
 /// What will happen, or what the user can do, while the primary does not answer.
 std::string failover_advice(const std::string& name, const GroupSight& sight) {
   const KnownGroup& group = sight.group;
+  if (is_stranded(group,
+                  [&sight](const std::string& host) { return sight.forgotten.contains(host); }))
+    return ", and no copy is left in the herd. To restore a backup, run: dockherd volume restore " +
+           name + "; or start with an empty volume: dockherd volume label " + name +
+           " dockherd.standby=0 dockherd.backup=off";
   if (group.standbys.empty()) return "";
   std::string by_hand = ". To start from its standby copy, run: dockherd failover " + name;
   if (group.failover_after == 0 || !sight.is_primary_away) return by_hand;

@@ -37,7 +37,7 @@ struct GroupSight {
   const KnownGroup& group;
   std::optional<GroupStatus> status;              ///< Nothing: its primary has not answered.
   std::map<std::string, CopyReport> copies = {};  ///< Then what its standbys say.
-  std::set<std::string> forgotten = {};           ///< Of its standbys and former hosts.
+  std::set<std::string> forgotten = {};           ///< Of all hosts in its record.
   std::int64_t now = 0;
   bool are_sizes_new = false;   ///< Otherwise a standby's size is the better figure.
   bool is_primary_away = true;  ///< Otherwise its agent is there, and only its daemon may be down.

@@ -147,11 +147,20 @@ asio::awaitable<Result<void>> TaskOperations::check_volumes_exist(const TaskOrde
   if (!rules) co_return Result<void>();
   const HostDaemon own = daemons_.own();
   for (const std::string& name : rules->volumes) {
-    if (!must_exist(order, name)) continue;
+    const GroupVersion group = order.task.has_own_volumes ? nullptr : volumes_.with_volume(name);
+    const bool awaits_restore = group != nullptr && !group->wanted.backup.empty() &&
+                                group->primary != herd_.settings.hostname &&
+                                herd_.nodes.named(group->primary).empty();
+    if (!awaits_restore && !must_exist(order, name)) continue;
     const auto volume = co_await own.find("/volumes/" + name);
     if (!volume) co_return volume.error();
     if (!volume->is_null()) continue;
     rejection.is_of_data = true;
+    if (awaits_restore)
+      co_return Error(
+          errc::declined,
+          fmt::format("its volume {0} was on {1}. To restore a backup: dockherd volume restore {0}",
+                      name, group->primary));
     co_return Error(errc::declined,
                     fmt::format("its volume {0} is missing. To restore a backup: dockherd volume "
                                 "restore {0}. To start with an empty one: docker volume create {0}",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include "agent/controllers/standby/backup_plan.hpp"
 #include "agent/controllers/standby/mounted_volumes.hpp"
+#include "agent/controllers/standby/stranded_group.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/store/split_guard.hpp"
 #include "base/durations.hpp"
@@ -31,6 +32,12 @@ std::string copy_age_text(const Herd& herd, const std::string& primary, double a
              " before the herd lost " + primary;
   }
   return "was " + duration_text(std::llround(age_seconds)) + " old";
+}
+
+Result<void> remove_group(VolumeGroup& group) {
+  group.volumes.clear();
+  group.former.clear();
+  return {};
 }
 
 }  // namespace
@@ -75,6 +82,12 @@ void Failover::lead(const GroupVersion& group, Watch& watch) {
       due != 0 && due != group->backup.told_overdue)
     loop_.begin("overdue/" + group->id, tell_overdue(group, due), std::chrono::seconds(10));
   if (!watch.away_since) return;
+  if (is_stranded(*group, std::bind_front(&Store::is_forgotten, &store_))) {
+    if (is_given_up(*group, std::bind_front(&VolumeBook::labels_set_for, &book_)))
+      loop_.begin("failover/" + group->id, book_.change(group, remove_group),
+                  std::chrono::seconds(2));
+    return;
+  }
   if (group->standbys.empty()) return;
   const std::chrono::seconds after(group->failover_after);
   std::vector<std::string> lost;

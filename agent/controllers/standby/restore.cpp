@@ -110,8 +110,8 @@ asio::awaitable<Result<Restorer::Hold>> Restorer::pin_if_in_use(const RestoreOrd
     const bool runs = std::ranges::any_of(mounters, &Mounter::runs);
     const GroupVersion group = book_.with_volume(name);
     // The record that a manual backup has left goes at any moment.
-    const bool stays = group != nullptr && (group->primary != herd_.settings.hostname ||
-                                            group->wanted.asks_for_anything());
+    const bool stays = group != nullptr && group->wanted.asks_for_anything();
+    if (group != nullptr && group->primary != herd_.settings.hostname) continue;
     if (mounters.empty() || (stays && !runs) || (group != nullptr && group->is_restoring)) continue;
     const auto pinned = co_await finder_.pin(name);
     if (pinned) {

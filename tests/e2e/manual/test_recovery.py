@@ -1,0 +1,98 @@
+"""docs/guides/recovery.md, for a project whose data survives only in a backup."""
+
+import pathlib
+import shutil
+
+import pytest
+
+from accident_herd import Shop
+from herdlab import until
+from herdlab.polling import throughout
+from working_herd import WorkingHerd, working_herd
+
+pytestmark = pytest.mark.long  # test_backups.py restores a plain container's volume.
+
+
+def shop_with_repository(herd: WorkingHerd, folder: pathlib.Path) -> Shop:
+    shop = Shop(herd, folder)
+    shop.labels = {"dockherd.backup": "@yearly"}
+    (folder / "repository").mkdir(exist_ok=True)
+    shop.docker("secret", "create", "dockherd-backup", "-", stdin=f"RESTIC_REPOSITORY={folder}/repository\nRESTIC_PASSWORD=sesame\n")
+    return shop
+
+
+def back_up_a_row(shop: Shop) -> int:
+    shop.open_on("host1")
+    row = shop.insert()
+    shop.dockherd("volume", "backup", "shop/rows")
+    return row
+
+
+def lose_every_copy(shop: Shop) -> int:
+    """Leaves one host. In a herd of three, the volume has a standby, which is lost too."""
+    has_standby = len(shop.hosts) == 3
+    shop.labels["dockherd.standby"] = str(int(has_standby))
+    row = back_up_a_row(shop)
+    gone = ["host1", *(shop.current("shop_rows") if has_standby else [])]
+    for name in gone:
+        shop.off(name)
+    for name in gone:
+        shop.dockherd("forget", name)
+    shop.until_doctor_says("dockherd volume restore shop_rows")
+    throughout(lambda: not shop.databases(), 10, what="no database starts empty")
+    return row
+
+
+def test_a_volume_is_restored_before_its_host_is_forgotten(tmp_path: pathlib.Path) -> None:
+    with working_herd(3) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        row = back_up_a_row(shop)
+        shop.off("host1")
+        shop.dockherd("volume", "restore", "--yes", "shop/rows")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.parametrize("hosts", [2, 3])
+def test_the_last_host_waits_for_a_restore(hosts: int, tmp_path: pathlib.Path) -> None:
+    with working_herd(hosts) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        row = lose_every_copy(shop)
+        shop.dockherd("volume", "restore", "--yes", "shop/rows")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.parametrize("hosts", [2, 3])
+def test_the_last_host_starts_empty_once_the_data_is_given_up(hosts: int, tmp_path: pathlib.Path) -> None:
+    with working_herd(hosts) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        old_row = lose_every_copy(shop)
+        shop.dockherd("volume", "label", "shop_rows", "dockherd.standby=0", "dockherd.backup=off")
+        shop.until_it_serves()
+        new_row = shop.insert()
+        shop.dockherd("volume", "label", "shop_rows", "dockherd.standby-", "dockherd.backup-")
+        until(lambda: shop.volume("shop_rows").get("backup"), 30, interval=0.5)
+        shop.dockherd("volume", "backup", "shop_rows")
+
+        shop.repair()  # The hosts return after all.
+        shop.until_it_serves(new_row)
+        throughout(lambda: shop.serves(new_row) and old_row in shop.rows_on_disks(), 20, what="the old and the new data stay")
+
+
+@pytest.mark.parametrize("source", ["compose", "backup"])
+def test_all_hosts_are_gone(source: str, tmp_path: pathlib.Path) -> None:
+    with working_herd(1) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        row = back_up_a_row(shop)
+        shop.dockherd("backup", tmp_path / "herd.backup")
+        shutil.copy(herd.lab.directory / "herd.key", tmp_path)
+    with working_herd(2) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        assert "shop_rows" in shop.dockherd("volume", "snapshots").out
+        shop.dockherd("volume", "restore", "--yes", "shop_rows")
+        if source == "compose":
+            shop.deploy()
+        else:
+            shop.dockherd("restore", tmp_path / "herd.backup", "--key", tmp_path / "herd.key")
+            shop.version = 1
+        shop.until_it_serves(row)
+        assert shop.volume("shop_rows")["backup"]["schedule"] == "@yearly"
