@@ -10,6 +10,7 @@ namespace {
 
 constexpr LocalKind stored_copies{"dockherd.copy-of", "dockherd-storage-standby-", true};
 constexpr std::chrono::seconds copies_look{1}, report_holds_for{15}, leftover_after{30};
+constexpr std::chrono::seconds helper_removal_timeout{15};
 
 std::string copy_volume_of(const std::string& group_id) {
   return stored_copies.prefix + group_id;
@@ -153,6 +154,12 @@ asio::awaitable<Result<void>> CopyHolder::provide(GroupVersion group) {
 asio::awaitable<Result<void>> CopyHolder::create_anew(GroupVersion group) {
   const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
   auto done = co_await remove(group->id);
+  // The previous backup's helper keeps the volume in use until Docker has removed it.
+  for (const TimePoint deadline = herd_.clock.now() + helper_removal_timeout;
+       !done && herd_.clock.now() < deadline;) {
+    co_await herd_.clock.sleep_for(copies_look);
+    done = co_await remove(group->id);
+  }
   if (done) done = co_await provide(group);
   co_return done;
 }
