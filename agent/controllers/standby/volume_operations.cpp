@@ -9,6 +9,7 @@ namespace dockherd::agent {
 namespace {
 
 constexpr std::chrono::seconds longest_look{1}, longest_absence{15};
+constexpr std::chrono::milliseconds step_poll_interval{100};
 constexpr std::chrono::minutes result_kept_for{10};
 
 }  // namespace
@@ -35,8 +36,12 @@ asio::awaitable<Result<json>> VolumeOperations::look_at(std::string id) {
     co_return Error(errc::not_found,
                     "it does not know this operation: its agent may have restarted");
   const std::shared_ptr<Operation> operation = operations_[id];
-  co_await with_deadline(herd_.clock, SharedEnd::wait(operation->end),
-                         herd_.clock.now() + longest_look);
+  // A new step ends the wait, so that users also see the short ones.
+  const std::string step = operation->progress.step;
+  for (const TimePoint deadline = herd_.clock.now() + longest_look;
+       !operation->outcome && operation->progress.step == step && herd_.clock.now() < deadline;)
+    co_await with_deadline(herd_.clock, SharedEnd::wait(operation->end),
+                           herd_.clock.now() + step_poll_interval);
   const std::optional<Result<json>>& outcome = operation->outcome;
   if (outcome && !*outcome) co_return Error(errc::declined, outcome->error().message);
   const json answer{{"done", outcome.has_value()},
