@@ -93,6 +93,8 @@ std::string failover_advice(const std::string& name, const GroupSight& sight) {
            " dockherd.standby=0 dockherd.backup=off";
   if (group.standbys.empty()) return "";
   std::string by_hand = ". To start from its standby copy, run: dockherd failover " + name;
+  if (sight.is_primary_away && sight.copies.empty())
+    by_hand.insert(0, ". No standby answers either. If none returns, restore a backup");
   if (group.failover_after == 0 || !sight.is_primary_away) return by_hand;
   const auto choice = choose_copy(group, {sight.copies, sight.forgotten, "", true});
   if (!choice)

@@ -223,12 +223,13 @@ void check_protection(const Service& service, const ObservedHerdServices& observ
     if (!mount.is_writable || !mount.is_local || mount.is_one_file ||
         !service.volumes_in_use.contains(volume) || observed.is_protected(volume))
       continue;
-    add_for_service(service,
-                    make_problem(problem_kinds::volume_unprotected, volume, Severity::hint,
-                                 "the volume " + volume + " has neither a standby nor a backup",
-                                 "To keep a copy on another host:",
-                                 {"dockherd volume label " + volume + " dockherd.standby=1"}),
-                    survey);
+    add_for_service(
+        service,
+        make_problem(problem_kinds::volume_unprotected, volume, Severity::hint,
+                     "the volume " + volume + " has neither a standby nor a backup schedule",
+                     "To keep a copy on another host:",
+                     {"dockherd volume label " + volume + " dockherd.standby=1"}),
+        survey);
   }
 }
 

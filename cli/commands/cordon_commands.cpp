@@ -36,8 +36,9 @@ class CordonCommand final : public HerdCommand {
       const json& body = member(member(*answer, "Response"), "Body");
       print(host + ": " + text_member(body, "state") + "\n");
       if (member(body, "known_here") == false) {
-        remark("the host that was asked does not know " + host +
-               " as lost; it has told the others to forget it");
+        remark(
+            "the host that was asked does not know " + host +
+            " as lost; it has told the others to forget it. Check the name with: dockherd nodes");
       }
       if (member(body, "listed") == true) {
         remark(

@@ -85,8 +85,8 @@ void print_volumes_to_recover(const Server& other, const std::string& host) {
     if (text_member(volume, "host") != host) continue;
     const std::string name = text_member(volume, "name");
     const std::string advice = list_member(volume, "standbys").empty()
-                                   ? "if it has a backup, first run: dockherd volume restore "
-                                   : "first run: dockherd failover ";
+                                   ? "if it has a backup, run: dockherd volume restore "
+                                   : "to start from its standby, run: dockherd failover ";
     print(printable(fmt::format("  the volume {0} is still on this host; {1}{0}", name, advice)) +
           "\n");
   }

@@ -46,7 +46,7 @@ def test_a_site_from_the_guide_survives_its_first_host(site: Site, host: Host, t
         home = dict(line.split() for line in run("dockherd volume ls --format '{{.Name}} {{.Host}}'").splitlines())["shop_db"]
         no_ssh = "INPUT -p tcp --dport 22 -j REJECT --reject-with tcp-reset"
         site.servers[home].run(f"iptables -I {no_ssh}")
-        assert "first run: dockherd failover shop_db" in run(f"dockherd host rm --force --dry-run {home}")
+        assert "run: dockherd failover shop_db" in run(f"dockherd host rm --force --dry-run {home}")
         site.servers[home].run(f"iptables -D {no_ssh}")
         task = site.servers["web1"].run("docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' $(docker ps -qf name=shop_web)")
         client = site.servers["web2"]  # It has a firewall.

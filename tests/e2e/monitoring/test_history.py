@@ -143,5 +143,6 @@ def test_a_log_says_that_the_part_on_a_lost_host_is_missing(tmp_path: pathlib.Pa
         until(lambda: len(swarm.containers()) == 1, 30)
         swarm.docker("service", "logs", "--since", "1h", "web")
         herd.hosts[2].off()
+        swarm.docker = swarm.docker_of("root", at=0)
         until(lambda: "incomplete log stream: host3" in swarm.docker("service", "logs", "--since", "1h", "web", check=False).err, 30)
         swarm.docker("service", "logs", "web")

@@ -62,6 +62,9 @@ TEST_F(VolumeRows, a_lost_host_s_problem_says_whether_the_herd_will_fail_over) {
               testing::ContainsRegex("no automatic failover.*fallen behind. To start from"));
   copies["b"].moment = {};
   EXPECT_THAT(problem(), testing::EndsWith("it has no complete copy"));
+  copies.clear();
+  group.failover_after = 0;
+  EXPECT_THAT(problem(), testing::HasSubstr("No standby answers either"));
 }
 
 TEST_F(VolumeRows, a_size_that_was_just_measured_comes_before_a_standby_s) {
