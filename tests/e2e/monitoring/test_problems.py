@@ -219,7 +219,7 @@ services:
         shop.repair()
         throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)
         shop.docker("rm", "-f", "flaky")
-        shop.docker(*open_problems(shop)["service-down app/frozen"]["commands"][0].split()[1:])
+        shop.dockherd(*open_problems(shop)["service-down app/frozen"]["commands"][0].split()[1:])
         until(lambda: open_problems(shop).keys() == expected - {"container-crashing host1/flaky", "service-down app/frozen"}, 60, interval=1)
         assert "batches" not in str(receivers.shown["slack"])
 
@@ -254,6 +254,6 @@ def test_a_server_that_is_disconnected_by_hand_is_a_problem_whose_remedy_works(t
         for network in web["NetworkSettings"]["Networks"]:
             host.docker("network", "disconnect", network, web["Id"])
         receivers.until_shown("slack", "shop/web: its task on host1 was disconnected")
-        shop.docker(*open_problems(shop)["service-down shop/web"]["commands"][0].split()[1:])
+        shop.dockherd(*open_problems(shop)["service-down shop/web"]["commands"][0].split()[1:])
         shop.until_it_serves()
         receivers.until_shown("slack", "Resolved after")
