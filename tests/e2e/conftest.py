@@ -32,8 +32,10 @@ def one_docker(herd, tmp_path):
 SLOWEST_FILES = ("test_moving_faults.py", "test_linked_networks.py", "test_services.py", "test_up.py", "test_pages.py", "test_standby.py",
                  "test_docker_streams.py", "test_docker_faults.py", "test_moving.py", "test_updates.py", "test_slow_daemons.py",
                  "test_service_faults.py", "test_routes.py", "test_mixed_docker.py")
+SLOWEST_WITH_LONG_TESTS = ("test_standby_faults.py", "test_problems.py", "test_accidents.py", "test_backups.py")
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    places = {name: place for place, name in enumerate(SLOWEST_FILES)}
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    first = SLOWEST_WITH_LONG_TESTS if config.option.markexpr in ("", "long") else ()
+    places = {name: place for place, name in enumerate(first + SLOWEST_FILES)}
     items.sort(key=lambda item: places.get(item.path.name, len(places)))
