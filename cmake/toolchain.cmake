@@ -1,6 +1,6 @@
 # Compiler, linker and cache settings that hold for every target.
 
-# With this option, g++ collects garbage only above 3 GB, which saves a seventh of its time. The objects are the same.
+# With this option, g++ collects garbage only above 3 GB, which saves time. The objects are the same.
 set(larger_heap --param=ggc-min-heapsize=1500000)
 cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
 cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
