@@ -150,8 +150,12 @@ asio::awaitable<Result<json>> VolumeService::restore(json fields, trust::Princip
                                           ": restore it there, or under another name with --as");
   }
   json answer{{"snapshot", *snapshot}, {"volumes", order.names}, {"to", host}, {"from", *home}};
-  answer["notes"] = restore_notes(order.names.at(volume), *home, is_home_there,
-                                  book_.with_volume(order.names.at(volume)).get());
+  const GroupVersion group = book_.with_volume(order.names.at(volume));
+  const bool has_standby_copy =
+      group != nullptr && std::ranges::any_of(group->standbys, [this](const StandbyHost& standby) {
+        return standby.is_whole && !store_.is_forgotten(standby.host);
+      });
+  answer["notes"] = restore_notes(order.names.at(volume), *home, is_home_there, has_standby_copy);
   if (is_dry_run) co_return answer;
   const auto begun = co_await ask_about_volume(herd_, host, "restore", order, longest_volume_step);
   if (!begun) co_return begun;

@@ -107,6 +107,18 @@ void VolumeBook::set_held(std::map<std::string, std::string> volumes) {
   is_loaded_ = true;
 }
 
+std::shared_ptr<void> VolumeBook::hold_for_restore(std::set<std::string> volumes) {
+  std::erase_if(restores_, [](const auto& restore) { return restore.expired(); });
+  auto hold = std::make_shared<std::set<std::string>>(std::move(volumes));
+  restores_.push_back(hold);
+  return hold;
+}
+
+bool VolumeBook::is_idle() const {
+  return is_loaded_ && groups_.empty() && held_.empty() &&
+         std::ranges::all_of(restores_, [](const auto& restore) { return restore.expired(); });
+}
+
 std::optional<VolumeObstacle> VolumeBook::obstacle_to(const std::string& volume) const {
   const std::string subject = "the volume " + volume;
   const VolumeObstacle unconfirmed{
@@ -115,6 +127,10 @@ std::optional<VolumeObstacle> VolumeBook::obstacle_to(const std::string& volume)
   if (!is_loaded_) return VolumeObstacle{"this host's agent is starting", true};
   if (const auto held = held_.find(volume); held != held_.end())
     return VolumeObstacle{held->second, true};
+  for (const auto& restore : restores_) {
+    if (const auto volumes = restore.lock(); volumes != nullptr && volumes->contains(volume))
+      return VolumeObstacle{subject + " is being restored", true};
+  }
   const GroupVersion group = with_volume(volume);
   if (group == nullptr) return std::nullopt;
   const std::string& self = herd_.settings.hostname;

@@ -52,7 +52,7 @@ class VolumeBook {
   /// Why no container may start here with these volumes.
   std::optional<VolumeObstacle> obstacle_to(const std::vector<std::string>& volumes) const;
   /// Whether there can be none.
-  bool is_idle() const { return is_loaded_ && groups_.empty() && held_.empty(); }
+  bool is_idle() const;
   /// Before any create. Waits for an obstacle that passes.
   asio::awaitable<Result<void>> admit(const std::string& name, const json& body,
                                       TimePoint deadline) const;
@@ -62,6 +62,8 @@ class VolumeBook {
   /// The volumes of which this host was the primary, and whose record it has not heard of; with
   /// why.
   void set_held(std::map<std::string, std::string> volumes);
+  /// Keeps containers from starting with these volumes until the result is destroyed.
+  [[nodiscard]] std::shared_ptr<void> hold_for_restore(std::set<std::string> volumes);
 
   Signal<> changed;
 
@@ -77,6 +79,7 @@ class VolumeBook {
   /// By the group's id, with the epoch.
   std::map<std::string, std::pair<std::int64_t, std::optional<VolumeObstacle>>> obstacles_;
   std::map<std::string, std::string> held_;
+  std::vector<std::weak_ptr<std::set<std::string>>> restores_;
   bool is_loaded_ = false;
 };
 

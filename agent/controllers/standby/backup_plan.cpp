@@ -160,7 +160,7 @@ std::string snapshot_in(std::string_view output) {
 }
 
 std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
-                                       bool is_host_there, const VolumeGroup* group) {
+                                       bool is_host_there, bool has_standby_copy) {
   if (host.empty() && is_anonymous_volume(volume)) return {};
   if (host.empty())
     return {"the volume " + volume +
@@ -172,7 +172,7 @@ std::vector<std::string> restore_notes(const std::string& volume, const std::str
             "another name"};
   std::vector<std::string> notes{"the volume " + volume + " is on " + host +
                                  ", which does not answer"};
-  if (group != nullptr && std::ranges::any_of(group->standbys, &StandbyHost::is_whole))
+  if (has_standby_copy)
     notes.push_back(
         "its standby's copy is probably newer, and will be kept under another name. To start on "
         "that instead: dockherd failover " +

@@ -46,9 +46,9 @@ Result<Snapshot> snapshot_called(const std::vector<Snapshot>& snapshots, const s
 std::string snapshot_in(std::string_view output);
 
 /// What a user must know before a restore into `volume`, in sentences. `host` has that volume, or
-/// is empty; `group` may be null.
+/// is empty.
 std::vector<std::string> restore_notes(const std::string& volume, const std::string& host,
-                                       bool is_host_there, const VolumeGroup* group);
+                                       bool is_host_there, bool has_standby_copy);
 
 /// A backup or a restore takes all volumes of the group, and stops or freezes all its containers.
 /// `user`: an operator; empty for an admin.

@@ -18,10 +18,6 @@ constexpr std::chrono::milliseconds primaries_look{500};
 /// An agent that restarts is back by then.
 constexpr std::chrono::seconds absence_told_after{15};
 
-}  // namespace
-
-namespace {
-
 /// A copy goes on aging while its primary is down, but nothing is written in that time.
 std::string copy_age_text(const Herd& herd, const std::string& primary, double age_seconds) {
   const TimePoint now = herd.clock.now();
@@ -34,7 +30,9 @@ std::string copy_age_text(const Herd& herd, const std::string& primary, double a
   return "was " + duration_text(std::llround(age_seconds)) + " old";
 }
 
-Result<void> remove_group(VolumeGroup& group) {
+Result<void> remove_if_stranded(const Store* store, VolumeGroup& group) {
+  if (!is_stranded(group, std::bind_front(&Store::is_forgotten, store)))
+    return Error(errc::declined, "a host of the herd may still have the volume's data");
   group.volumes.clear();
   group.former.clear();
   return {};
@@ -84,7 +82,8 @@ void Failover::lead(const GroupVersion& group, Watch& watch) {
   if (!watch.away_since) return;
   if (is_stranded(*group, std::bind_front(&Store::is_forgotten, &store_))) {
     if (is_given_up(*group, std::bind_front(&VolumeBook::labels_set_for, &book_)))
-      loop_.begin("failover/" + group->id, book_.change(group, remove_group),
+      loop_.begin("failover/" + group->id,
+                  book_.change(group, std::bind_front(remove_if_stranded, &store_)),
                   std::chrono::seconds(2));
     return;
   }

@@ -206,6 +206,8 @@ asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion
 /// Returns {"kept", "notes"}.
 asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const RestoreOrder& order,
                                                  std::string folder, std::int64_t when) {
+  // A task that is waiting for a volume would start as soon as it exists, before it has its files.
+  const auto hold = book_.hold_for_restore(targets_of(order));
   json result{{"kept", json::array()}, {"notes", json::array()}};
   for (const auto& [name, target] : order.names) {
     const std::string from =

@@ -1,12 +1,17 @@
 """docs/guides/recovery.md, for a project whose data survives only in a backup."""
 
+import fcntl
+import os
 import pathlib
 import shutil
+import signal
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from accident_herd import Shop
-from herdlab import until
+from herdlab import processes, until
+from herdlab.agent import Agent
 from herdlab.polling import throughout
 from working_herd import WorkingHerd, working_herd
 
@@ -43,6 +48,26 @@ def lose_every_copy(shop: Shop) -> int:
     return row
 
 
+def pause_at_creation(agent: Agent, path: pathlib.Path) -> None:
+    """Has the kernel stop the agent whenever an entry appears beside the path, and resumes it until that entry is the path."""
+    def exists() -> bool:
+        is_stopped = processes.state_of(agent.pid) == "T"
+        if path.exists():
+            return True
+        if is_stopped:
+            agent.resume()
+        return False
+
+    folder = os.open(path.parent, os.O_RDONLY)
+    try:
+        fcntl.fcntl(folder, fcntl.F_SETOWN, agent.pid)
+        fcntl.fcntl(folder, fcntl.F_SETSIG, signal.SIGSTOP)
+        fcntl.fcntl(folder, fcntl.F_NOTIFY, fcntl.DN_CREATE | fcntl.DN_MULTISHOT)
+        until(exists, 120)
+    finally:
+        os.close(folder)
+
+
 def test_a_volume_is_restored_before_its_host_is_forgotten(tmp_path: pathlib.Path) -> None:
     with working_herd(3) as herd:
         shop = shop_with_repository(herd, tmp_path)
@@ -57,7 +82,27 @@ def test_the_last_host_waits_for_a_restore(hosts: int, tmp_path: pathlib.Path) -
     with working_herd(hosts) as herd:
         shop = shop_with_repository(herd, tmp_path)
         row = lose_every_copy(shop)
-        shop.dockherd("volume", "restore", "--yes", "shop/rows")
+        assert "standby's copy" not in shop.dockherd("volume", "restore", "--yes", "shop/rows").err
+        shop.until_it_serves(row)
+
+
+def test_a_waiting_task_does_not_start_before_its_volume_has_been_filled(tmp_path: pathlib.Path) -> None:
+    with working_herd(2) as herd, ThreadPoolExecutor() as pool:
+        shop = shop_with_repository(herd, tmp_path)
+        row = lose_every_copy(shop)
+        host, agent = shop.hosts["host2"], shop.agent("host2")
+        volume = host.directory / "data" / "volumes" / "shop_rows"
+        restore = pool.submit(shop.dockherd, "volume", "restore", "--yes", "shop/rows")
+        pause_at_creation(agent, volume)
+        helpers = host.docker("ps", "-q", "--filter", "name=dockherd-volumes-tool-").split()
+        host.docker("pause", *helpers)
+        agent.resume()
+        try:
+            throughout(lambda: not shop.databases(), 30, what="no database starts empty")
+            assert not any((volume / "_data").iterdir())
+        finally:
+            host.docker("unpause", *helpers)
+        restore.result()
         shop.until_it_serves(row)
 
 

@@ -67,15 +67,13 @@ TEST(BackupPlan, restic_s_complaint_is_plain_text_in_old_and_new_versions) {
 }
 
 TEST(BackupPlan, a_restore_says_what_it_replaces_and_when_a_failover_would_lose_less) {
-  VolumeGroup group = backed_up_daily();
   EXPECT_THAT(
-      restore_notes("db", "", false, nullptr),
+      restore_notes("db", "", false, false),
       testing::ElementsAre(testing::HasSubstr("db is new, and docker compose adds no labels")));
-  EXPECT_THAT(restore_notes("db", "a", true, nullptr),
+  EXPECT_THAT(restore_notes("db", "a", true, false),
               testing::ElementsAre(testing::HasSubstr("db exists")));
-  EXPECT_EQ(restore_notes("db", "a", false, &group).size(), 1u);
-  group.standbys = {{"b", true}};
-  EXPECT_THAT(restore_notes("db", "a", false, &group).back(),
+  EXPECT_EQ(restore_notes("db", "a", false, false).size(), 1u);
+  EXPECT_THAT(restore_notes("db", "a", false, true).back(),
               testing::EndsWith("dockherd failover db"));
 }
 
