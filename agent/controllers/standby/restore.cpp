@@ -162,14 +162,19 @@ asio::awaitable<Result<std::string>> Restorer::install_volume(VolumeTool& tool, 
   // Again, as somebody may have created the volume while the containers stopped.
   if (auto may = co_await check_place(own, name, labels); !may) co_return may.error();
   labels[std::string(placement::home_label)] = home_label_for(herd_, own.name());
+  const auto existing = co_await own.find("/volumes/" + name);
+  if (!existing) co_return existing.error();
   const json body{{"Name", name}, {"Labels", labels}};
   if (auto done = co_await own.post("/volumes/create", body); !done) co_return done.error();
   VolumePlaces places(own, tool);
   auto kept_as = co_await places.keep(data_path(name), name, owner_in_labels(labels),
                                       kept_name(name, own.name(), when));
-  if (!kept_as) co_return kept_as;
-  if (auto done = co_await tool.tell("move " + from + " " + data_path(name)); !done)
-    co_return done.error();
+  if (kept_as) {
+    if (auto done = co_await tool.tell("move " + from + " " + data_path(name)); !done)
+      kept_as = done.error();
+  }
+  // Otherwise a task that is waiting for the volume would start on an empty one.
+  if (!kept_as && existing->is_null()) co_await own.remove("/volumes/" + name);
   co_return kept_as;
 }
 

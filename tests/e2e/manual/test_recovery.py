@@ -92,7 +92,7 @@ def test_a_waiting_task_does_not_start_before_its_volume_has_been_filled(tmp_pat
         row = lose_every_copy(shop)
         host, agent = shop.hosts["host2"], shop.agent("host2")
         volume = host.directory / "data" / "volumes" / "shop_rows"
-        restore = pool.submit(shop.dockherd, "volume", "restore", "--yes", "shop/rows")
+        restore = pool.submit(shop.dockherd, "volume", "restore", "--yes", "shop/rows", check=False)
         pause_at_creation(agent, volume)
         helpers = host.docker("ps", "-q", "--filter", "name=dockherd-volumes-tool-").split()
         host.docker("pause", *helpers)
@@ -101,8 +101,10 @@ def test_a_waiting_task_does_not_start_before_its_volume_has_been_filled(tmp_pat
             throughout(lambda: not shop.databases(), 30, what="no database starts empty")
             assert not any((volume / "_data").iterdir())
         finally:
-            host.docker("unpause", *helpers)
-        restore.result()
+            host.docker("rm", "--force", *helpers)
+        assert "the restore was interrupted" in restore.result().err
+        throughout(lambda: not shop.databases(), 15, what="nor after the restore has failed")
+        shop.dockherd("volume", "restore", "--yes", "shop/rows")
         shop.until_it_serves(row)
 
 
