@@ -7,6 +7,7 @@ from .report import Row, interleave, medians
 
 EVERYTHING = ("--path", "/containers/json?all=1")
 LIST_ACTION = action_options("list-containers", all=True, shape="flat")
+DAEMON_REQUESTS = 7  # With containerd's image store, a daemon needs milliseconds for each container that it lists.
 
 
 def run(bench):
@@ -48,7 +49,7 @@ def compare(bench, hosts, agents, what, note="", options=LIST_ACTION):
 
     def daemons():
         return bench.load.run("all", [daemon_target(host) for host in hosts], *EVERYTHING,
-                              "--requests", requests, net=hosts[0].net)["p50_us"]
+                              "--requests", DAEMON_REQUESTS, "--warm-up", 1, net=hosts[0].net)["p50_us"]
 
     def herd():
         return bench.load.run("ask", [agent_target(agents[0])], *options, "--requests", requests,
