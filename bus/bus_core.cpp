@@ -10,7 +10,6 @@
 
 #include "base/counted.hpp"
 #include "base/limits.hpp"
-#include "bus/hang_up.hpp"
 
 namespace dockherd::bus {
 
@@ -70,12 +69,17 @@ void EventBus::Core::on_message(const NodeId& from, Frames frames) {
 }
 
 void EventBus::Core::on_link_closed(const NodeId& peer, const std::string& reason) {
-  if (reason == reason_hung_up) {
-    membership.hung_up(peer, clock.now());
-  } else {
-    membership.link_closed(peer, reason, clock.now());
-  }
+  membership.link_closed(peer, reason, clock.now());
   act();
+}
+
+void EventBus::Core::on_hung_up(const NodeId& peer) {
+  membership.hung_up(peer, clock.now());
+  act();
+}
+
+void EventBus::Core::on_link_delayed(const NodeId& peer) {
+  membership.link_delayed(peer, clock.now());
 }
 
 void EventBus::Core::on_sighting(const NodeId& peer, const std::string& endpoint) {

@@ -32,6 +32,8 @@ struct EventBus::Core final : TransportListener, DiscoveryListener {
   // Calls from the ports.
   void on_message(const NodeId& from, Frames frames) override;
   void on_link_closed(const NodeId& peer, const std::string& reason) override;
+  void on_hung_up(const NodeId& peer) override;
+  void on_link_delayed(const NodeId& peer) override;
   void on_sighting(const NodeId& peer, const std::string& endpoint) override;
   void on_departure(const NodeId& peer) override;
 

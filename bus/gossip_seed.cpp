@@ -18,6 +18,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds first_delay{100};
 constexpr milliseconds longest_delay{1'000};
+constexpr milliseconds distant_round_trip{400};  // A shorter attempt may fail with a healthy seed.
 constexpr milliseconds resolve_timeout{10'000};
 constexpr milliseconds ping_plain{500};    // czmq's server expires a client after 1 s.
 constexpr milliseconds ping_agent{2'000};  // Only to notice that the seed is gone.
@@ -99,8 +100,8 @@ void GossipSeed::connect(const std::string& ipv4) {
     dealer.set(zmq::sockopt::sndhwm, static_cast<int>(2 * limits::gossip_tuples));
     dealer.set(zmq::sockopt::rcvhwm, 1'000);
     dealer.set(zmq::sockopt::maxmsgsize, std::int64_t{4'096});
-    if (keys_) connect_with(dealer, *keys_, tries_);
-    watch_handshake();
+    if (keys_) connect_with(dealer, *keys_, failed_handshakes_);
+    handshake_ = std::make_unique<ClientHandshake>(executor_, context_, dealer);
     dealer.connect("tcp://" + ipv4 + ":" + std::to_string(address_.port));
     socket_->watch([this] { take_turn(); });
   } catch (const zmq::error_t&) {
@@ -108,23 +109,9 @@ void GossipSeed::connect(const std::string& ipv4) {
   } catch (const boost::system::system_error&) {
     drop_socket();  // The same, told by asio.
   }
-  ++tries_;
   // Short pauses are cheap: a refused connection fails at once, a dropped one costs a packet.
   delay_ = std::min<Clock::duration>(2 * delay_, longest_delay);
   redial_after(delay_);
-}
-
-void GossipSeed::watch_handshake() {
-  refused_ = false;
-  if (!keys_) return;
-  handshake_ = std::make_unique<SocketMonitor>(
-      executor_, context_, socket_->raw(),
-      ZMQ_EVENT_CONNECTED | ZMQ_EVENT_DISCONNECTED | failed_handshake_events);
-  handshake_->watch([this] {
-    while (const auto event = handshake_->next()) {
-      if (event->event != ZMQ_EVENT_CONNECTED) refused_ = true;
-    }
-  });
 }
 
 void GossipSeed::drop_socket() {
@@ -140,15 +127,21 @@ void GossipSeed::redial_after(Clock::duration delay) {
     // The seed may have answered while this loop was too busy to see it.
     if (socket_) take_turn();
     if (alive.expired() || closed_ || up_) return;
+    using State = ClientHandshake::State;
+    const State handshake = handshake_ ? handshake_->state() : State::not_connected;
+    if (handshake == State::in_progress) return redial_after(first_delay);
+    if (handshake != State::not_connected) ++failed_handshakes_;
+    const bool refused = keys_ && handshake == State::refused;
     resolver_.cancel();
     // A seed that is stopping hangs up, too. So each key is tried twice before that is reported.
-    refusals_ = refused_ ? refusals_ + 1 : 0;
-    const bool unknown = refused_ && refusals_ % (2 * keys_->size()) != 0;
+    refusals_ = refused ? refusals_ + 1 : 0;
+    const bool unknown =
+        refused ? refusals_ % (2 * keys_->size()) != 0 : delay_ < distant_round_trip;
     if (unknown) {
       dial();
       return;
     }
-    lost(refused_ ? "it has another key, or none" : "it does not answer", Clock::duration::zero());
+    lost(refused ? "it has another key, or none" : "it does not answer", Clock::duration::zero());
   });
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/error.hpp"
 #include "base/log.hpp"
+#include "bus/client_handshake.hpp"
 #include "bus/gossip_server.hpp"
 
 namespace dockherd::bus {
@@ -49,7 +50,6 @@ class GossipSeed {
   void dial();
   void resolve();
   void connect(const std::string& ipv4);
-  void watch_handshake();
   void drop_socket();
   void redial_after(Clock::duration delay);
   void take_turn();
@@ -68,10 +68,9 @@ class GossipSeed {
   asio::ip::tcp::resolver resolver_;
   asio::steady_timer timer_;  // Not up: the next attempt. Up: the next PING.
   std::unique_ptr<ZmqSocket> socket_;
-  std::unique_ptr<SocketMonitor> handshake_;  // With keys, until up.
-  unsigned tries_ = 0;
-  bool refused_ = false;      // The last try reached the seed, but the handshake failed.
-  std::size_t refusals_ = 0;  // Such tries in a row.
+  std::unique_ptr<ClientHandshake> handshake_;  // Until up.
+  unsigned failed_handshakes_ = 0;              // After each, the next key is tried.
+  std::size_t refusals_ = 0;  // Consecutive tries that reached the seed, but failed.
   Clock::duration delay_;
   Clock::time_point last_heard_;
   bool up_ = false;

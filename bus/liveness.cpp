@@ -28,6 +28,9 @@ constexpr milliseconds foreign_probe_timeout{2'000};
 constexpr int retransmission_timeouts = 3;
 constexpr milliseconds max_retransmission_time{5'000};
 
+/// A frozen peer looks like a slow handshake, on every new link to it.
+constexpr milliseconds longest_postponement{5'000};
+
 /// An event loop is never quite on time.
 constexpr milliseconds usual_lateness{5};
 
@@ -144,6 +147,13 @@ void Liveness::check_link(const NodeId& id, TimePoint now) {
   if (it == records_.end() || it->second.ping_sent) return;
   if (now - it->second.last_heard >= settings_.probe_period) return doubt(id, now);
   if (!it->second.round_trips.usual(now - round_trip_lifetime / 2)) doubt(id, now);
+}
+
+void Liveness::postpone(const NodeId& id, TimePoint until) {
+  const auto it = records_.find(id);
+  if (it == records_.end() || !it->second.has_deadline || it->second.condemned) return;
+  until = std::min(until, it->second.last_heard + longest_postponement);
+  set_deadline(it, std::max(it->second.deadline, until));
 }
 
 void Liveness::tick(TimePoint now) {

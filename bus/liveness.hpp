@@ -91,6 +91,8 @@ class Liveness {
 
   /// Does what is due.
   void tick(TimePoint now);
+  /// The peer cannot have answered before that time, so a probe in progress waits until then.
+  void postpone(const NodeId& id, TimePoint until);
   /// When tick() has something to do next.
   TimePoint next_deadline() const;
 

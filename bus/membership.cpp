@@ -16,6 +16,8 @@ using std::chrono::seconds;
 constexpr seconds remember_sighting{10};
 /// The least time to wait for the answer to a HELLO.
 constexpr seconds fresh_hello{2};
+/// The time for a reply after the last report that a link is delayed.
+constexpr seconds delayed_link_reply{1};
 constexpr int most_checks = 2;
 constexpr std::size_t most_remembered = 1024;
 
@@ -144,6 +146,17 @@ void Membership::link_closed(const NodeId& link, const std::string& reason, Time
   settle_held(now);
 }
 
+void Membership::link_delayed(const NodeId& link, TimePoint now) {
+  const auto it = by_link(link);
+  if (closed_ || it == peers_.end() || !it->second.hello_sent) return;
+  Peer& peer = it->second;
+  const TimePoint reply_by = now + delayed_link_reply;
+  // It answers a HELLO over a new link of its own, which may take as long to set up as ours.
+  peer.slow_answer_by = reply_by + (now - *peer.hello_sent);
+  if (peer.has_due) set_due(it, std::max(peer.due, peer.slow_answer_by));
+  liveness_.postpone(it->first, reply_by);
+}
+
 void Membership::tick(TimePoint now) {
   if (closed_) return;
   allow_for_stall(now);
@@ -222,7 +235,8 @@ void Membership::renew(Peers::iterator it, const ZreMessage& hello, TimePoint no
   if (peer.counted_again > 0 && peer.info.endpoint == hello.endpoint) return go_on(it, hello, now);
   const bool is_answer = peer.hello_unanswered && is_fresh(peer.hello_sent, now);
   const bool again = is_fresh(peer.renewed_at, now);
-  const bool fresh = (is_answer || again) && peer.info.endpoint == hello.endpoint;
+  const bool fresh =
+      (is_answer || again || now < peer.slow_answer_by) && peer.info.endpoint == hello.endpoint;
   end_session(it, "it began a new session");
   peer.info.endpoint = hello.endpoint;
   if (!fresh) {
@@ -280,6 +294,7 @@ void Membership::on_sequenced(Peers::iterator it, const ZreMessage& message, Fra
   const NodeId& from = it->first;
   if (message.kind == ZreKind::ping_ok) {
     note_answer(it->second);
+    it->second.slow_answer_by = {};
     if (std::exchange(it->second.checks, 0) > 0) drop_due(it);
     turn_away_from(from);
     return liveness_.answered(from, now);

@@ -130,6 +130,8 @@ class Membership {
   /// The peer has closed its own connection to us, and ours to it stands: perhaps it has given us
   /// up, perhaps it is only slow to open the next.
   void hung_up(const NodeId& peer, TimePoint now);
+  /// The link is still being set up. This only postpones deadlines, and causes no actions.
+  void link_delayed(const NodeId& link, TimePoint now);
   void tick(TimePoint now);
   /// The peer let a request pass its deadline: probe it.
   void doubt(const NodeId& peer, TimePoint now);
@@ -177,6 +179,7 @@ class Membership {
     std::optional<TimePoint> hello_sent;
     bool hello_unanswered = false;        ///< Ours was not an answer itself, and got none yet.
     std::optional<TimePoint> renewed_at;  ///< Last HELLO that went back to a ready peer.
+    TimePoint slow_answer_by;  ///< On a slow link, its answer to our HELLO may take until then.
     TimePoint lost_at;
     TimePoint forget_at;  ///< Not dialled any more from then on.
     unsigned attempts = 0;

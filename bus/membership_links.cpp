@@ -221,7 +221,8 @@ void Membership::check(Peers::iterator it, TimePoint now) {
   send(it->second, zre_message(ZreKind::ping));
   const auto answers_in =
       std::chrono::duration_cast<Duration>(check_time * settings_.liveness.probe_timeout);
-  set_due(it, now + answers_in + liveness_.adaptive_timeout().extra());
+  set_due(it, std::max(now + answers_in + liveness_.adaptive_timeout().extra(),
+                       it->second.slow_answer_by));
 }
 
 void Membership::end_session(Peers::iterator it, std::string reason) {

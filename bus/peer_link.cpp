@@ -22,6 +22,10 @@ constexpr std::size_t copied_frame_bytes = 8u << 10;
 
 constexpr std::chrono::milliseconds first_redial{200};
 constexpr std::chrono::milliseconds slowest_redial{1'600};
+// The first tries may end before a distant peer has even accepted the connection.
+constexpr unsigned short_tries = 2;
+// The kernel accepts connections for a frozen process too, so a handshake proves nothing for long.
+constexpr std::chrono::seconds longest_link_delay{5};
 constexpr std::chrono::milliseconds doubt_interval{50};
 
 std::size_t size_of(const Frames& frames) {
@@ -75,7 +79,7 @@ PeerLink::PeerLink(asio::any_io_executor executor, zmq::context_t& context, std:
       keys_(std::move(keys)),
       handlers_(std::move(handlers)),
       timer_(executor_),
-      redial_after_(first_redial),
+      redial_delay_(first_redial),
       inside_(std::make_shared<Inside>()) {
   dial();
 }
@@ -94,7 +98,8 @@ void PeerLink::dial() {
     drop_dealer();  // The same, told by asio.
   }
   ++tries_;
-  redial_later();
+  redial_at_ = std::chrono::steady_clock::now() + redial_delay_;
+  check_dial_later();
 }
 
 void PeerLink::drop_dealer() {
@@ -103,48 +108,48 @@ void PeerLink::drop_dealer() {
   socket_.reset();
 }
 
-/// Most handshakes succeed at once, so the first try is not monitored.
-void PeerLink::watch_handshake() {
-  if (!keys_ || tries_ == 0) return;
-  handshake_ = std::make_unique<SocketMonitor>(
-      executor_, context_, socket_->raw(),
-      ZMQ_EVENT_CONNECTED | ZMQ_EVENT_DISCONNECTED | failed_handshake_events);
-  handshake_->watch([this] {
-    while (const auto event = handshake_->next()) {
-      if (event->event != ZMQ_EVENT_DISCONNECTED && !event->is_failed_handshake()) continue;
-      // A peer that is being killed hangs up, too; two failures for each key are no accident.
-      if (std::exchange(refused_at_, tries_) == tries_) continue;  // A failure has several events.
-      if (++refused_ == 2 * keys_->size() && handlers_.on_refused) handlers_.on_refused();
-    }
-  });
-}
-
 void PeerLink::open_dealer() {
   socket_ = std::make_unique<ZmqSocket>(executor_, context_, zmq::socket_type::dealer);
   zmq::socket_t& dealer = socket_->raw();
   dealer.set(zmq::sockopt::routing_id, keys_ ? identity_ + link_nonce() : identity_);
-  if (keys_) connect_with(dealer, *keys_, tries_);
+  if (keys_) connect_with(dealer, *keys_, failed_handshakes_);
   dealer.set(zmq::sockopt::immediate, true);
   dealer.set(zmq::sockopt::reconnect_ivl, -1);
   dealer.set(zmq::sockopt::sndhwm, libzmq_queue_messages);
   dealer.set(zmq::sockopt::rcvhwm, 4);  // A peer's ROUTER never answers.
   dealer.set(zmq::sockopt::maxmsgsize, std::int64_t{1} << 16);
-  watch_handshake();
+  // Without a key, nearly all handshakes succeed at once and need no monitor.
+  if (keys_ || tries_ > 0)
+    handshake_ = std::make_unique<ClientHandshake>(executor_, context_, dealer);
   dealer.connect(endpoint_);
   socket_->watch([this] { take_turn(); });
 }
 
-void PeerLink::redial_later() {
-  timer_.expires_after(redial_after_);
+void PeerLink::check_dial_later() {
+  timer_.expires_after(first_redial);
   timer_.async_wait([this, alive = std::weak_ptr(alive_)](const boost::system::error_code& error) {
     if (error || alive.expired() || up_ || closed_) return;
     // The link may have been up for long, while this loop was too busy to see it.
     if (socket_) take_turn();
     if (alive.expired() || closed_) return;
     if (up_) return socket_->look_again();
-    redial_after_ = std::min(2 * redial_after_, slowest_redial);
-    dial();
+    check_dial();
   });
+}
+
+void PeerLink::check_dial() {
+  using State = ClientHandshake::State;
+  const auto now = std::chrono::steady_clock::now();
+  const State handshake = handshake_ ? handshake_->state() : State::not_connected;
+  const bool may_be_slow = handshake == State::in_progress || tries_ <= short_tries;
+  if (may_be_slow && now - since_ < longest_link_delay) handlers_.on_delayed();
+  if (handshake == State::in_progress || now < redial_at_) return check_dial_later();
+  if (handshake != State::not_connected) ++failed_handshakes_;
+  // A peer that is being killed hangs up, too; two failures for each key are no accident.
+  if (keys_ && handshake == State::refused && ++refused_ == 2 * keys_->size())
+    handlers_.on_refused();
+  redial_delay_ = std::min(2 * redial_delay_, slowest_redial);
+  dial();
 }
 
 bool PeerLink::send(Frames frames) {

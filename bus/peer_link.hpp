@@ -10,7 +10,7 @@
 #include <string>
 
 #include "bus/bus_keys.hpp"
-#include "bus/socket_monitor.hpp"
+#include "bus/client_handshake.hpp"
 #include "bus/transport.hpp"
 #include "bus/zmq_socket.hpp"
 
@@ -31,6 +31,8 @@ class PeerLink {
     Broken on_broken;
     /// The peer answers, but accepts none of our keys. May be called again.
     std::function<void()> on_refused;
+    /// See TransportListener::on_link_delayed(). Must not destroy the link.
+    std::function<void()> on_delayed;
   };
 
   /// `identity` is what the peer's ROUTER sees: 0x01 and our UUID. `keys`: null for none.
@@ -54,9 +56,9 @@ class PeerLink {
  private:
   void dial();
   void open_dealer();
-  void watch_handshake();
   void drop_dealer();
-  void redial_later();
+  void check_dial_later();
+  void check_dial();
   void doubt();
   void take_turn();
   void flush();
@@ -71,12 +73,13 @@ class PeerLink {
   std::shared_ptr<const BusKeys> keys_;
   Handlers handlers_;
   std::unique_ptr<ZmqSocket> socket_;
-  std::unique_ptr<SocketMonitor> handshake_;  // With keys, from the second try on, until up.
+  std::unique_ptr<ClientHandshake> handshake_;  // Until up.
   unsigned tries_ = 0;
-  unsigned refused_ = 0;      // Tries that reached the peer, but failed,
-  unsigned refused_at_ = 0;   // and the last of them.
+  unsigned failed_handshakes_ = 0;  // After each, the next key is tried.
+  unsigned refused_ = 0;            // Those that the peer has refused.
   asio::steady_timer timer_;  // Until up: dials again. Then: looks again whether full or broken.
-  std::chrono::milliseconds redial_after_;
+  std::chrono::milliseconds redial_delay_;
+  std::chrono::steady_clock::time_point redial_at_;
   bool doubting_ = false;
   std::deque<Frames> queue_;
   std::size_t queued_bytes_ = 0;

@@ -26,10 +26,17 @@ class TransportListener {
   virtual void on_message(const NodeId& from, Frames frames) = 0;
 
   /// The link to `peer` is gone, and messages may have been lost with it: the connection was closed
-  /// or reset, or more than limits::bus_peer_queue_bytes were waiting in it. Only with the reason
-  /// reason_hung_up the link still stands, see hang_up.hpp. Not called after disconnect(), nor for
-  /// a link that never came up: it is dialled until it does.
+  /// or reset, or more than limits::bus_peer_queue_bytes were waiting in it. Not called after
+  /// disconnect(), nor for a link that never came up: it is dialled until it does.
   virtual void on_link_closed(const NodeId& peer, const std::string& reason) = 0;
+
+  /// The peer has closed its connection to us, while ours to it is still up. It may have given us
+  /// up, or may only be slow to open its next connection.
+  virtual void on_hung_up(const NodeId& /*peer*/) {}
+
+  /// The link to `peer` is still being set up, so the peer has received nothing yet. Repeated more
+  /// than once a second, for a few seconds at most. The listener must not call the transport.
+  virtual void on_link_delayed(const NodeId& /*peer*/) {}
 };
 
 /// One mailbox and one outgoing link per peer.

@@ -7,7 +7,6 @@
 
 #include "base/address.hpp"
 #include "base/limits.hpp"
-#include "bus/hang_up.hpp"
 
 namespace dockherd::bus {
 
@@ -25,7 +24,7 @@ zmq::context_t make_context() {
   zmq::context_t context(1);
   // Links, links being replaced, mailbox and monitors; libzmq's own default is 1023.
   context.set(zmq::ctxopt::max_sockets,
-              static_cast<int>(2 * (limits::bus_peers + limits::bus_pending_sightings)));
+              static_cast<int>(4 * (limits::bus_peers + limits::bus_pending_sightings)));
   return context;
 }
 
@@ -102,6 +101,9 @@ bool ZmqTransport::connect(const NodeId& peer, const std::string& endpoint) {
   forget_departure(peer);
   PeerLink::Handlers handlers;
   handlers.on_broken = [this, peer](const std::string& reason) { report(peer, reason); };
+  handlers.on_delayed = [this, peer] {
+    if (listener_ != nullptr) listener_->on_link_delayed(peer);
+  };
   handlers.on_refused = [this, endpoint] {
     tell_refused(endpoint, 1, "refuses the key of this herd: it has another, or none");
   };
@@ -149,7 +151,7 @@ void ZmqTransport::report_departed() {
     departed_.erase(departed_.begin());
     if (!links_.contains(peer) || mailbox_.is_connected(peer)) continue;
     log_->debug("a peer closed its connection peer={}", peer.short_hex());
-    if (listener_ != nullptr) listener_->on_link_closed(peer, std::string(reason_hung_up));
+    if (listener_ != nullptr) listener_->on_hung_up(peer);
   }
   if (departed_.empty()) return;
   departure_timer_.expires_at(departed_.front().report_at);

@@ -5,7 +5,6 @@
 #include <numeric>
 
 #include "base/limits.hpp"
-#include "bus/hang_up.hpp"
 
 namespace dockherd::fakes {
 
@@ -278,7 +277,7 @@ void MemoryNetwork::source_ended(const LinkPointer& link) {
     if (noticed - back->second->made < young_link) return;
     trace(path(link->owner->host, link->to) + " hung up");
     asio::post(target->context, [target, peer = link->owner->self] {
-      if (target->open) target->listener->on_link_closed(peer, std::string(bus::reason_hung_up));
+      if (target->open) target->listener->on_hung_up(peer);
     });
     time_.touch(target->context);
   };

@@ -38,6 +38,7 @@ struct Peer : bus::TransportListener, bus::DiscoveryListener {
   void on_link_closed(const NodeId&, const std::string& reason) override {
     closed.push_back(reason);
   }
+  void on_hung_up(const NodeId&) override { closed.emplace_back("hung up"); }
   void on_sighting(const NodeId&, const std::string& endpoint) override {
     sightings.push_back(endpoint);
   }
@@ -196,7 +197,7 @@ TEST_F(MemoryNetworkTest, a_reset_is_told_to_the_side_that_opened_the_link) {
   EXPECT_THAT(b->closed, IsEmpty());
   EXPECT_THAT(b->received, IsEmpty());
   time.run_for(300ms);
-  EXPECT_THAT(b->closed, ElementsAre("the peer closed its connection"));
+  EXPECT_THAT(b->closed, ElementsAre("hung up"));
 }
 
 TEST_F(MemoryNetworkTest, a_link_that_is_replaced_at_once_does_not_end_the_other_direction) {

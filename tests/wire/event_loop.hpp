@@ -55,6 +55,7 @@ class RecordingTransportListener : public TransportListener {
   void on_link_closed(const NodeId& peer, const std::string& reason) override {
     closed.emplace_back(peer, reason);
   }
+  void on_hung_up(const NodeId& peer) override { closed.emplace_back(peer, "hung up"); }
 
   bool keep = true;
   std::size_t count = 0;

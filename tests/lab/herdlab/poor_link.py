@@ -17,7 +17,7 @@ from .network import entered
 NETLINK_NETFILTER, QUEUE_SUBSYSTEM = 12, 3 << 8
 PACKET, VERDICT, CONFIGURE = range(3)
 DROP, ACCEPT = range(2)
-RULE = ("INPUT", "-i", "eth0", "-p", "udp", "--dport", "7401", "-j", "NFQUEUE")
+TUNNEL = ("-p", "udp", "--dport", "7401")
 
 
 def _send(queue: socket.socket, kind: int, attribute: int, value: bytes) -> None:
@@ -37,8 +37,9 @@ def _pass_on(queue: socket.socket, ended: threading.Event, delay: float, jitter:
 
 
 @contextlib.contextmanager
-def poor_link(host: Host, delay: float, jitter: float, loss: float) -> Iterator[None]:
-    """For the packets that the host receives. Times are in seconds."""
+def poor_link(host: Host, delay: float, jitter: float, loss: float, packets: tuple[str, ...] = TUNNEL) -> Iterator[None]:
+    """For the packets that the host receives, and that match these options of iptables. Times are in seconds."""
+    rule = ("INPUT", "-i", "eth0", *packets, "-j", "NFQUEUE")
     with entered(host.net):
         queue = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
     _send(queue, CONFIGURE, 1, struct.pack("!BxH", 1, socket.AF_INET))  # Bind to queue 0.
@@ -46,11 +47,11 @@ def poor_link(host: Host, delay: float, jitter: float, loss: float) -> Iterator[
     ended = threading.Event()
     thread = threading.Thread(target=_pass_on, args=(queue, ended, delay, jitter, loss), daemon=True)
     thread.start()
-    host.run("iptables", "-I", *RULE)
+    host.run("iptables", "-I", *rule)
     try:
         yield
     finally:
-        host.run("iptables", "-D", *RULE)
+        host.run("iptables", "-D", *rule)
         ended.set()
         thread.join()
         queue.close()
