@@ -12,7 +12,8 @@ PRODUCT = LIBRARIES
 EVERYWHERE = (*LIBRARIES, "tests", "bench")
 
 # What meets real sockets may ask the real clock: it is not part of a simulation.
-SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/beacon_discovery.cpp",
+SHELLS = ("bus/zmq_transport.cpp", "bus/peer_link.hpp", "bus/peer_link.cpp",
+          "bus/client_handshake.hpp", "bus/client_handshake.cpp", "bus/beacon_discovery.cpp",
           "bus/gossip_discovery.cpp", "agent/agent.cpp", "programs/net/net_server.cpp")
 # Programs of their own that block in calls of the file system. They have no event loop, and no simulation runs them.
 FILE_PROGRAMS = ("programs/shared_fs/", "programs/volume_sync/")
