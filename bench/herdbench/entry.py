@@ -7,6 +7,7 @@ import time
 from herdlab import Lab
 from herdlab.host import Host
 from herdlab.lab import herd_is_whole
+from herdlab.package_image import package_image
 
 from .bench import UNLIMITED, Bench
 from .report import Row, interleave, medians
@@ -17,8 +18,7 @@ PUBLISHED = 9090
 # What is asked for -> the entry's port, and that of the HAProxy by hand.
 PORTS = {"a published port": (PUBLISHED, 9191), "a name on the web": (80, 9192)}
 NAME = "localhost"  # What http_load asks for.
-# The host's own HAProxy answers in the container: a quick server that both ways share.
-HOSTS_PROGRAMS = ["/usr:/usr:ro", "/usr/lib:/lib:ro", "/usr/lib64:/lib64:ro"]
+SERVER_IMAGE = "haproxy:latest"  # A fast web server, which both ways share.
 SERVER = """
 defaults
   mode http
@@ -57,12 +57,13 @@ def call(agent, method, target, body=None):
 def serve(agent, host, directory):
     """A published web server on that host; returns its address in the network."""
     (directory / "server.cfg").write_text(SERVER)
+    host.daemon.load(package_image(SERVER_IMAGE, "haproxy"))
     call(agent, "POST", "/networks/create", {"Name": "shop"})
     container = call(agent, "POST", "/containers/create?name=web", {
-        "Image": "busybox", "Cmd": [HAPROXY, "-db", "-f", "/bench/server.cfg"],
+        "Image": SERVER_IMAGE, "Cmd": [HAPROXY, "-db", "-f", "/bench/server.cfg"],
         "Labels": {"dockherd.http": NAME}, "Env": [f"constraint:node=={host.name}"],
         "ExposedPorts": {"80/tcp": {}},
-        "HostConfig": {"NetworkMode": "shop", "Binds": [*HOSTS_PROGRAMS, f"{directory}:/bench:ro"],
+        "HostConfig": {"NetworkMode": "shop", "Binds": [f"{directory}:/bench:ro"],
                        "PortBindings": {"80/tcp": [{"HostPort": str(PUBLISHED)}]}}})["Id"]
     call(agent, "POST", f"/containers/{container}/start")
     told = call(agent, "GET", f"/containers/{container}/json")

@@ -16,10 +16,11 @@ from herdlab import Lab, releases
 from herdlab.agent import Agent
 from herdlab.host import Host
 from herdlab.lab import herd_is_whole
+from herdlab.package_image import package_image
 from pebble import Pebble
 
 from .bench import UNLIMITED, Bench
-from .entry import HAPROXY, HOSTS_PROGRAMS, SERVER, call
+from .entry import HAPROXY, SERVER, SERVER_IMAGE, call
 from .report import Row, interleave, medians
 from .waiting import until
 
@@ -71,8 +72,8 @@ TURNS_PER_ROUND = 6  # For close comparisons, as single turns differ by a fifth.
 def create(agent: Agent, host: Host, labels: dict[str, str]) -> str:
     """A web server on that host; returns its id."""
     return str(call(agent, "POST", "/containers/create", {
-        "Image": "busybox", "Cmd": [HAPROXY, "-db", "-f", "/bench/server.cfg"], "Labels": labels, "Env": [f"constraint:node=={host.name}"],
-        "HostConfig": {"NetworkMode": "shop", "Binds": [*HOSTS_PROGRAMS, f"{host.lab.directory}:/bench:ro"]}})["Id"])
+        "Image": SERVER_IMAGE, "Cmd": [HAPROXY, "-db", "-f", "/bench/server.cfg"], "Labels": labels, "Env": [f"constraint:node=={host.name}"],
+        "HostConfig": {"NetworkMode": "shop", "Binds": [f"{host.lab.directory}:/bench:ro"]}})["Id"])
 
 
 def start(agent: Agent, host: Host, labels: dict[str, str]) -> str:
@@ -154,6 +155,8 @@ def herd_with_authority(binaries: pathlib.Path, size: int) -> Iterator[tuple[lis
         agents = lab.start_agents(conf={"limits": UNLIMITED, "key": str(directory / "herd.key"), **pebble.settings})
         herd_is_whole(agents)
         (directory / "server.cfg").write_text(SERVER)
+        for host in hosts:
+            host.daemon.load(package_image(SERVER_IMAGE, "haproxy"))
         call(agents[0], "POST", "/networks/create", {"Name": "shop"})
         yield hosts, agents, pebble
 
