@@ -3,6 +3,13 @@
 # With this option, g++ collects garbage only above 3 GB, which saves time. The objects are the same.
 set(larger_heap --param=ggc-min-heapsize=1500000)
 cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
+if(EXISTS /sys/fs/cgroup/memory.max) # A container's limit, in bytes, or "max".
+  file(STRINGS /sys/fs/cgroup/memory.max memory_limit)
+  math(EXPR physical_bytes "${megabytes} << 20")
+  if(memory_limit LESS physical_bytes)
+    math(EXPR megabytes "${memory_limit} >> 20")
+  endif()
+endif()
 cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
 math(EXPR megabytes_per_core "${megabytes} / ${cores}")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND megabytes_per_core GREATER 6000)
