@@ -102,6 +102,9 @@ Result<void> NodeAssembly::may_start(const std::string& container) const {
     const ComposeContainer started{found->second.compose_service, found->second.volumes};
     if (auto checked = check_against_services(started, services); !checked) return checked;
   }
+  for (const std::string& name : mounted.volumes_of(container)) {
+    if (const auto restore = volumes.unfinished_restore_of(name)) return conflict(restore->why);
+  }
   const auto obstacle = volumes.obstacle_to(mounted.volumes_of(container));
   if (!obstacle || obstacle->passes || !obstacle->primary.empty()) return {};
   return conflict(obstacle->why);

@@ -221,7 +221,7 @@ struct NodeAssembly {
   Restic restic{herd, store, volume_tools, ports.keys};
   Backups volume_backups{herd,       store,  volumes, daemons, primaries, volume_groups,
                          replicator, copies, restic,  webhook, loop};
-  Restorer restorer{herd,      volumes,       daemons,    mounted,        volume_tools,
+  Restorer restorer{herd,      local,         volumes,    daemons,        mounted, volume_tools,
                     primaries, volume_groups, replicator, own_containers, restic};
 
   // The JSON actions, by HTTP and by the bus.

@@ -107,16 +107,17 @@ void VolumeBook::set_held(std::map<std::string, std::string> volumes) {
   is_loaded_ = true;
 }
 
-std::shared_ptr<void> VolumeBook::hold_for_restore(std::set<std::string> volumes) {
-  std::erase_if(restores_, [](const auto& restore) { return restore.expired(); });
-  auto hold = std::make_shared<std::set<std::string>>(std::move(volumes));
-  restores_.push_back(hold);
-  return hold;
+void VolumeBook::set_restoring(std::map<std::string, VolumeObstacle> volumes) {
+  restoring_ = std::move(volumes);
+}
+
+std::optional<VolumeObstacle> VolumeBook::unfinished_restore_of(const std::string& volume) const {
+  if (!restoring_ || !restoring_->contains(volume)) return std::nullopt;
+  return restoring_->at(volume);
 }
 
 bool VolumeBook::is_idle() const {
-  return is_loaded_ && groups_.empty() && held_.empty() &&
-         std::ranges::all_of(restores_, [](const auto& restore) { return restore.expired(); });
+  return is_loaded_ && groups_.empty() && held_.empty() && restoring_ && restoring_->empty();
 }
 
 std::optional<VolumeObstacle> VolumeBook::obstacle_to(const std::string& volume) const {
@@ -124,13 +125,10 @@ std::optional<VolumeObstacle> VolumeBook::obstacle_to(const std::string& volume)
   const VolumeObstacle unconfirmed{
       subject + " has a standby, and the herd has yet to confirm that it is still on this host",
       true};
-  if (!is_loaded_) return VolumeObstacle{"this host's agent is starting", true};
+  if (!is_loaded_ || !restoring_) return VolumeObstacle{"this host's agent is starting", true};
   if (const auto held = held_.find(volume); held != held_.end())
     return VolumeObstacle{held->second, true};
-  for (const auto& restore : restores_) {
-    if (const auto volumes = restore.lock(); volumes != nullptr && volumes->contains(volume))
-      return VolumeObstacle{subject + " is being restored", true};
-  }
+  if (auto obstacle = unfinished_restore_of(volume)) return obstacle;
   const GroupVersion group = with_volume(volume);
   if (group == nullptr) return std::nullopt;
   const std::string& self = herd_.settings.hostname;

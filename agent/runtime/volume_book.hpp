@@ -62,8 +62,9 @@ class VolumeBook {
   /// The volumes of which this host was the primary, and whose record it has not heard of; with
   /// why.
   void set_held(std::map<std::string, std::string> volumes);
-  /// Keeps containers from starting with these volumes until the result is destroyed.
-  [[nodiscard]] std::shared_ptr<void> hold_for_restore(std::set<std::string> volumes);
+  /// The volumes whose restore has not finished, by name.
+  void set_restoring(std::map<std::string, VolumeObstacle> volumes);
+  std::optional<VolumeObstacle> unfinished_restore_of(const std::string& volume) const;
 
   Signal<> changed;
 
@@ -79,7 +80,7 @@ class VolumeBook {
   /// By the group's id, with the epoch.
   std::map<std::string, std::pair<std::int64_t, std::optional<VolumeObstacle>>> obstacles_;
   std::map<std::string, std::string> held_;
-  std::vector<std::weak_ptr<std::set<std::string>>> restores_;
+  std::optional<std::map<std::string, VolumeObstacle>> restoring_;  ///< Unset until it is loaded.
   bool is_loaded_ = false;
 };
 

@@ -29,6 +29,7 @@ inline constexpr std::array labelled_kinds{stored_replicas, stored_primary_notes
 
 inline constexpr LocalKind stored_tombstones{nullptr, "tombstone/"};
 inline constexpr LocalKind stored_rounds{nullptr, "rounds/"};
+inline constexpr LocalKind stored_restores{nullptr, "restoring/"};
 inline constexpr LocalKind stored_routes{nullptr, "routes"};
 inline constexpr LocalKind stored_disk{nullptr, "disk"};
 inline constexpr LocalKind stored_ledger{nullptr, "problems"};

@@ -106,6 +106,10 @@ asio::awaitable<Result<json>> Backups::run(GroupVersion group, std::string secre
                                            bool is_scheduled, MoveProgress& progress) {
   if (const auto repository = restic_.repository_of(secret); !repository)
     co_return repository.error();
+  for (const std::string& name : volume_names(*group)) {
+    if (const auto restore = book_.unfinished_restore_of(name))
+      co_return Error(errc::declined, restore->why);
+  }
   if (!under_way_.insert(group->id).second)
     co_return Error(errc::busy, "a backup of the volume " + group->names() + " is under way");
   const auto standby = std::ranges::find_if(group->standbys, [this](const StandbyHost& each) {

@@ -33,7 +33,7 @@ asio::awaitable<Result<void>> set_marks(VolumeTool& tool, std::set<std::string> 
 
 }  // namespace
 
-Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
+Restorer::Restorer(Herd& herd, LocalStore& local, VolumeBook& book, const Daemons& daemons,
                    const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
                    GroupFinder& finder, Replicator& replicator, const OwnContainers& containers,
                    const Restic& restic)
@@ -47,9 +47,11 @@ Restorer::Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons,
       replicator_(replicator),
       containers_(containers),
       restic_(restic),
-      downloads_(daemons, stored_downloads) {}
+      downloads_(daemons, stored_downloads),
+      unfinished_(herd, local, book, daemons) {}
 
 void Restorer::start() {
+  unfinished_.start();
   herd_.tasks.spawn("restores that were left", remove_downloads());
 }
 
@@ -173,7 +175,7 @@ asio::awaitable<Result<std::string>> Restorer::install_volume(VolumeTool& tool, 
     if (auto done = co_await tool.tell("move " + from + " " + data_path(name)); !done)
       kept_as = done.error();
   }
-  // Otherwise a task that is waiting for the volume would start on an empty one.
+  // An empty volume here would take precedence over the one on a host that returns.
   if (!kept_as && existing->is_null()) co_await own.remove("/volumes/" + name);
   co_return kept_as;
 }
@@ -212,20 +214,33 @@ asio::awaitable<Result<void>> Restorer::take_over(VolumeTool& tool, GroupVersion
 asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const RestoreOrder& order,
                                                  std::string folder, std::int64_t when) {
   // A task that is waiting for a volume would start as soon as it exists, before it has its files.
-  const auto hold = book_.hold_for_restore(targets_of(order));
+  std::set<std::string> unprotected = targets_of(order);
+  std::erase_if(unprotected, [this](const std::string& name) {
+    const GroupVersion group = book_.with_volume(name);
+    return group != nullptr && (group->guards || group->primary == herd_.settings.hostname);
+  });
+  if (auto done = co_await unfinished_.begin(unprotected); !done) co_return done.error();
   json result{{"kept", json::array()}, {"notes", json::array()}};
   for (const auto& [name, target] : order.names) {
     const std::string from =
         data_path(folder).append("/files").append(snapshot_folder).append(name);
     const auto kept_as =
         co_await install_volume(tool, from, target, labels_for(order, target), when);
-    if (!kept_as)
+    if (!kept_as) {
+      unfinished_.fail(unprotected);
       co_return Error(errc::declined, "the restore was interrupted at " + target + ": " +
                                           kept_as.error().message +
                                           ". The replaced data is kept: see dockherd volume ls");
+    }
     if (!kept_as->empty()) result["kept"].push_back(*kept_as);
   }
-  co_return result;
+  const auto finished = co_await unfinished_.finish(targets_of(order));
+  if (finished) co_return result;
+  unfinished_.fail(unprotected);
+  co_return Error(errc::declined,
+                  "it is restored, but this host cannot record that, and starts nothing on it "
+                  "until you restore it again: " +
+                      finished.error().message);
 }
 
 asio::awaitable<Result<void>> Restorer::note_restoring(GroupVersion group, bool is_restoring) {

@@ -6,6 +6,7 @@
 #include "agent/controllers/standby/primary_guard.hpp"
 #include "agent/controllers/standby/replicator.hpp"
 #include "agent/controllers/standby/restic.hpp"
+#include "agent/controllers/standby/unfinished_restores.hpp"
 #include "agent/controllers/standby/volume_operations.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 
@@ -23,9 +24,10 @@ DOCKHERD_JSON_STRUCT(RestoreOrder, secret, snapshot, names, owner, owners, user)
 
 class Restorer {
  public:
-  Restorer(Herd& herd, VolumeBook& book, const Daemons& daemons, const MountedVolumes& mounted,
-           VolumeTools& tools, PrimaryGuard& guard, GroupFinder& finder, Replicator& replicator,
-           const OwnContainers& containers, const Restic& restic);
+  Restorer(Herd& herd, LocalStore& local, VolumeBook& book, const Daemons& daemons,
+           const MountedVolumes& mounted, VolumeTools& tools, PrimaryGuard& guard,
+           GroupFinder& finder, Replicator& replicator, const OwnContainers& containers,
+           const Restic& restic);
   void start();
 
   /// Returns {"kept", "notes"}. Containers that run on the volumes are stopped for the exchange,
@@ -73,6 +75,7 @@ class Restorer {
   const OwnContainers& containers_;
   const Restic& restic_;
   LabelStore downloads_;
+  UnfinishedRestores unfinished_;
 };
 
 }  // namespace dockherd::agent

@@ -108,6 +108,48 @@ def test_a_waiting_task_does_not_start_before_its_volume_has_been_filled(tmp_pat
         shop.until_it_serves(row)
 
 
+def kill_during_restore(shop: Shop, host: str, volume: str, *arguments: str) -> None:
+    """Kills the agent once it has created the volume, and starts it again."""
+    agent, folder = shop.agent(host), shop.hosts[host].directory / "data" / "volumes" / volume
+    with ThreadPoolExecutor() as pool:
+        restore = pool.submit(shop.dockherd, "volume", "restore", "--yes", *arguments, check=False)
+        pause_at_creation(agent, folder)
+        until(lambda: volume in shop.hosts[host].docker("volume", "ls", "-q").split(), 30)
+        agent.kill()
+        agent.start()
+        assert restore.result().code != 0
+    assert not any((folder / "_data").iterdir())
+
+
+def test_a_waiting_task_does_not_start_after_its_agent_was_killed_during_the_restore(tmp_path: pathlib.Path) -> None:
+    with working_herd(2) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        row = lose_every_copy(shop)
+        kill_during_restore(shop, "host2", "shop_rows", "shop/rows")
+        throughout(lambda: not shop.databases(), 30, what="no database starts empty")
+        shop.until_doctor_says("a restore was interrupted")
+        shop.dockherd("volume", "restore", "--yes", "shop/rows", "--to", "host2")
+        shop.until_it_serves(row)
+
+
+def test_a_half_restored_volume_is_refused_until_it_is_removed(tmp_path: pathlib.Path) -> None:
+    with working_herd(1) as herd:
+        shop = shop_with_repository(herd, tmp_path)
+        back_up_a_row(shop)
+        kill_during_restore(shop, "host1", "trial", "shop/rows", "--as", "trial")
+        run = ("run", "--rm", "-v", "trial:/data", "busybox", "true")
+        until(lambda: "docker volume rm host1/trial" in shop.docker(*run, check=False).err, 30, interval=1)
+        assert "a restore was interrupted" in shop.dockherd("volume", "backup", "trial", check=False).err
+        shop.docker("volume", "rm", "host1/trial")
+        shop.docker("volume", "create", "trial")
+        shop.docker(*run)
+
+        shop.dockherd("volume", "restore", "--yes", "shop/rows", "--as", "complete")
+        shop.agent("host1").kill()
+        shop.agent("host1").start()
+        until(lambda: shop.docker("run", "--rm", "-v", "trial:/a", "-v", "complete:/b", "busybox", "true"), 30, interval=1)
+
+
 @pytest.mark.parametrize("hosts", [2, 3])
 def test_the_last_host_starts_empty_once_the_data_is_given_up(hosts: int, tmp_path: pathlib.Path) -> None:
     with working_herd(hosts) as herd:

@@ -140,6 +140,7 @@ class Agent:
         """kill -9."""
         if self.alive and self.pid:
             processes.send_signal(self.pid, signal.SIGKILL)
+            self._wrapper.send_signal(signal.SIGCONT)  # nsenter stops when its child does.
             return self.reap()
         return None
 
