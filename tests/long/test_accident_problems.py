@@ -132,4 +132,6 @@ def test_a_lasting_fault_is_one_problem(tmp_path: pathlib.Path, fault: Fault, pr
         shop.until_it_serves()
         until(lambda: not open_problems(shop), 120, interval=1)
         receivers.until_shown("slack", "Resolved after")
-        assert first_words(messages) in (["Problem", "Resolved"], ["Warning", "Resolved"]), messages
+        # The data that a failover keeps has a warning of its own, unless it is removed before the herd's next check.
+        of_the_fault = [each for each in messages if "shop_rows-from-host1" not in each or words in each]
+        assert first_words(of_the_fault) in (["Problem", "Resolved"], ["Warning", "Resolved"]), messages
