@@ -109,19 +109,20 @@ class ClusterSimulation {
     std::set<std::string> states;
   };
 
-  /// An agent whose host was lost while it was created is recreated elsewhere. The cluster must
+  /// A member whose host was lost while it was created is recreated elsewhere. The cluster must
   /// then tell its owner to remove one of the two, which this does.
   void remove_twins() {
     const json answer = world.ask(*world.hosts.front(), {{"action", "list-clusters"}});
     for (const json& cluster : answer.at("clusters")) {
-      const json& told = cluster["missing"];
+      const std::string told = cluster["missing"].dump();
       for (const json& node : cluster["nodes"]) {
-        const json advice = find_text(node, "name") + ": it is on two hosts: remove one";
-        if (std::find(told.begin(), told.end(), advice) != told.end())
+        if (told.find(find_text(node, "name") + ": it is on two hosts: remove one") != told.npos)
           world.host(node["host"]).daemon().remove(find_text(node, "id"), {});
       }
+      world.time.touch_all();
+      if (told.find("dockherd cluster start") != told.npos)
+        ask(*world.hosts.front(), "start", cluster["name"]);
     }
-    world.time.touch_all();
   }
 
   /// A network that was created on two sides of a split stays two networks
@@ -161,6 +162,14 @@ TEST(Clusters, end_as_they_were_asked_for_many_seeds) {
     accepted += simulation.accepted;
   }
   EXPECT_GE(accepted, 3 * std::ssize(seeds));
+}
+
+TEST(Clusters, seed_251_left_a_stopped_twin_and_seed_351_removed_a_member_twice) {
+  for (const std::uint64_t seed : {251u, 351u}) {
+    ClusterSimulation simulation(seed);
+    simulation.make_trouble(24);
+    EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
+  }
 }
 
 TEST(Clusters, have_a_network_that_links_all_hosts_until_they_are_deleted) {

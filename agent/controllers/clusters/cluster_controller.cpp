@@ -71,6 +71,16 @@ std::vector<NodeChange> removals_for_room(const ClusterPlan& plan, const Result<
   return removals;
 }
 
+/// Whether trying again is pointless. A member that has just been removed, for example by the
+/// previous leader, only means that the plan is out of date.
+bool is_final_refusal(const Error& error, const std::vector<NodeChange>& changes) {
+  const auto is_gone = [&error](const NodeChange& change) {
+    return !change.id.empty() && error.message.ends_with("No such container: " + change.id);
+  };
+  return error.code == errc::docker_refused && error.docker_status != 409 &&
+         error.docker_status != 503 && std::ranges::none_of(changes, is_gone);
+}
+
 /// Fetches images first, so that no member is removed when its successor's image is unavailable.
 asio::awaitable<Result<void>> fetch_new_images(Herd& herd, const Cluster& cluster,
                                                const std::vector<NodeChange>& changes) {
@@ -172,8 +182,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
       return Result<void>();
     now.started.insert(started.begin(), started.end());
     now.problem = applied ? "" : shortened(applied.error().message, 1'000);
-    now.is_refused = !applied && applied.error().code == errc::docker_refused &&
-                     applied.error().docker_status != 409 && applied.error().docker_status != 503;
+    now.is_refused = !applied && is_final_refusal(applied.error(), due);
     now.is_refused |= plan.is_home_forgotten && now.stopped.empty();
     if (plan.missing.empty() || now.is_refused) now.observed_generation = now.generation;
     if (plan.missing.empty()) now.is_up = now.stopped.empty();

@@ -95,8 +95,13 @@ class ClusterPlanner {
       if (is_stopped && is_active(node)) change("stop-container", node, "it runs");
       return;
     }
-    if (!plan_.nodes.emplace(node.name, node).second)
-      miss(node.name, "it is on two hosts: remove one");
+    if (!plan_.nodes.emplace(node.name, node).second) {
+      std::string advice = "it is on two hosts: remove one";
+      // Only the first of the two is started.
+      if (cluster_.stopped.empty() && !is_active(node))
+        advice += ", and then run: dockherd cluster start " + cluster_.name;
+      miss(node.name, advice);
+    }
     if (!cluster_.stopped.empty() && is_active(node)) change("stop-container", node, "it runs");
   }
 
