@@ -82,7 +82,7 @@ def test_a_loopback_herd_whose_owner_was_killed_is_swept_up():
     owner.wait()
     until(lambda: not processes.marked_pids(directory), 30)
     keeper.sweep()
-    assert not directory.exists()
+    until(lambda: not directory.exists(), 30)  # Another lab's sweep may have taken the lock first.
 
 
 def test_a_sweep_leaves_alone_what_is_being_made():
