@@ -30,8 +30,9 @@ void StandbyChecker::note_record(const agent::VolumeGroup& group, TimePoint now)
     return;
   Choice& choice = choices_[group.primary] = {now, {}};
   for (const agent::StandbyHost& standby : group.standbys) choice.others.push_back(standby.host);
+  // A primary that was lost while it took over still has its copy, but cannot be chosen.
   for (const agent::FormerHost& former : group.former) {
-    if (former.has_copy && former.since == group.former.back().since)
+    if (former.has_copy && !former.was_primary && former.since == group.former.back().since)
       choice.others.push_back(former.host);
   }
 }
