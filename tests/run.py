@@ -91,9 +91,9 @@ def wire() -> Rows:
         yield gtest(program, SANITIZED / program)
 
 
-def simulation(name: str, preset: str, seeds: range, tests: str = "*", **environment: str) -> Rows:
+def simulation(name: str, preset: str, seeds: range, tests: str = "*", shards: int = 1, **environment: str) -> Rows:
     yield build(preset, "sim_tests", purpose="the simulation")
-    yield gtest(name, built(preset) / "sim_tests", f"--gtest_filter={tests}", limit=3600,
+    yield gtest(name, built(preset) / "sim_tests", f"--gtest_filter={tests}", limit=3600, shards=shards,
                 environment={"DOCKHERD_SIM_FIRST": str(seeds.start), "DOCKHERD_SIM_COUNT": str(len(seeds)), **environment})
 
 
@@ -196,8 +196,9 @@ IN_BACKGROUND = {"beside": BESIDE, "idle": IDLE}
 # Run only when they are named.
 ON_REQUEST = [
     *(step(f"unit/{folder}", unit, "dev", [folder], processes.PROCESSORS) for folder in UNIT_FOLDERS),
-    step("long/sim", simulation, "long-sim", "bench", range(1, 1001)),
-    step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11)),
+    *(step("long/sim", simulation, f"long-sim-from-{first}", "bench", range(first, first + 250), shards=processes.PROCESSORS)
+      for first in range(1, 1001, 250)),
+    step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11), shards=processes.PROCESSORS),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
     step("long/accidents", on_hosts, "long-accidents", "-n", "3", "tests/long/test_accident_sequences.py",
