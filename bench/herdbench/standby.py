@@ -54,7 +54,8 @@ class Volumes:
 
     def remove(self) -> None:
         self.first.docker("rm", "-f", "db")
-        self.first.docker("volume", "rm", "rows")
+        # A volume that is removed at its own daemon would keep its standby.
+        until(lambda: self.agents[0].request("DELETE", "/volumes/rows", timeout=120).status == 204, 60, "the volume is removed", interval=0.5)
         until(lambda: not any(host.containers() for host in self.hosts.values()), 60, "the standby is gone", interval=0.2)
 
 

@@ -40,7 +40,7 @@ def measure(binaries: pathlib.Path, records: int, rest_seconds: int) -> Costs:
             return reply.json
 
         def last_writes() -> tuple[int, ...]:
-            return tuple(sorted(file.stat().st_mtime_ns for file in agent.state_directory.iterdir()))
+            return tuple(sorted(file.stat().st_mtime_ns for file in agent.state_directory.glob("state.db*")))
 
         def is_at_rest() -> bool:
             """After its start, an agent writes each record once."""
