@@ -110,7 +110,8 @@ asio::awaitable<Result<json>> ProblemService::add_channel(json fields) {
     body = channel;
     return {};
   };
-  if (auto written = co_await store_.change(key, edit); !written) co_return written.error();
+  if (auto written = co_await change_or_create(herd_, store_, key, edit); !written)
+    co_return written.error();
   co_return channel_row(channel, book_.ledger());
 }
 

@@ -142,7 +142,8 @@ asio::awaitable<Result<json>> VolumeService::label(json fields, trust::Principal
     body = labels.empty() ? json() : json{{"labels", labels}};
     return Result<void>();
   };
-  if (auto done = co_await store_.change(key, edit); !done) co_return done.error();
+  if (auto done = co_await change_or_create(herd_, store_, key, edit); !done)
+    co_return done.error();
   const json answer{{"name", name}, {"labels", all}, {"in_use", row["in_use"]}};
   co_return answer;
 }

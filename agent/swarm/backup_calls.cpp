@@ -63,7 +63,8 @@ asio::awaitable<Result<SwarmAnswer>> BackupCalls::restore(json item) {
     if (is_ours && find_text(stored, "id") == find_text(*body, "id")) return {};
     return swarm_refusal(409, key + " already exists");
   };
-  if (auto written = co_await store_.change(key, edit); !written) co_return written.error();
+  if (auto written = co_await change_or_create(herd_, store_, key, edit); !written)
+    co_return written.error();
   const json answer = json::object();
   co_return SwarmAnswer{201, answer};
 }

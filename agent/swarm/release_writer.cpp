@@ -6,6 +6,7 @@
 #include "agent/controllers/services/service_changes.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
 #include "model/service_extensions.hpp"
@@ -114,6 +115,8 @@ asio::awaitable<Result<std::vector<Service>>> ReleaseWriter::check(
     auto prepared = co_await prepare(project, contents, wanted.spec, planned);
     if (!prepared) co_return prepared.error();
     if (prepared->replaced_id.empty()) {
+      if (auto may = may_create_record(herd_, store_, services_prefix + wanted.name()); !may)
+        co_return may.error();
       if (auto counted =
               services_.check_count(principal_of(herd_, project.owner), added["service"]++);
           !counted)
@@ -166,7 +169,8 @@ asio::awaitable<Result<std::int64_t>> ReleaseWriter::write_file(const Project& p
     body.update(*stored);
     return {};
   };
-  if (auto written = co_await store_.change(file.key(), edit); !written) co_return written.error();
+  if (auto written = co_await change_or_create(herd_, store_, file.key(), edit); !written)
+    co_return written.error();
   co_return used;
 }
 

@@ -170,7 +170,8 @@ asio::awaitable<Result<SwarmAnswer>> SecretCalls::create(SwarmCall call) {
       return swarm_refusal(409, kind + " " + file.name + " already exists");
     return {};
   };
-  if (auto written = co_await store_.change(kind + "/" + file.name, edit); !written)
+  if (auto written = co_await change_or_create(herd_, store_, kind + "/" + file.name, edit);
+      !written)
     co_return written.error();
   const json answer{{"ID", file.id}};
   co_return SwarmAnswer{201, answer};

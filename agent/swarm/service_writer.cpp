@@ -55,7 +55,7 @@ asio::awaitable<Result<void>> ServiceWriter::write(std::string name, Change chan
     body.update(*service);
     return {};
   };
-  co_return co_await store_.change(key, edit);
+  co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
 Result<void> ServiceWriter::check_count(const trust::Principal& caller,

@@ -85,7 +85,8 @@ asio::awaitable<Result<SwarmAnswer>> SwarmApi::init() {
     return swarm_refusal(503,
                          "This node is already part of a swarm, as is every host of its herd.");
   };
-  if (auto written = co_await store_.change(swarm_key, edit); !written) co_return written.error();
+  if (auto written = co_await change_or_create(herd_, store_, swarm_key, edit); !written)
+    co_return written.error();
   co_return SwarmAnswer{200, node_id_of(herd_.settings.hostname)};
 }
 

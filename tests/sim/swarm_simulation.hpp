@@ -49,8 +49,11 @@ class SwarmSimulation {
 
   /// {"body"} or {"error"}.
   json call(SimHost& host, engine_api::SwarmRequest request) {
+    const bool is_traced = request.method != "GET";
+    if (is_traced) world.trace(request.method + " " + request.path + " at " + host.hostname());
     const auto outcome = send(host, std::move(request));
     world.time.run_until([&] { return !outcome->is_null(); }, world.time.now() + 200s);
+    if (is_traced) world.trace("answered: " + outcome->dump());
     return *outcome;
   }
 

@@ -118,7 +118,7 @@ asio::awaitable<Result<void>> CertificateController::write_account(json variable
     account.sealed = trust::seal(dump_json(secrets), keys_);
     return {};
   });
-  co_return co_await store_.change(account_key, edit);
+  co_return co_await change_or_create(herd_, store_, account_key, edit);
 }
 
 asio::awaitable<Result<void>> CertificateController::ask_for(std::string name) {
@@ -130,7 +130,7 @@ asio::awaitable<Result<void>> CertificateController::ask_for(std::string name) {
   });
   const std::string key = certificate_key(name);
   if (auto may = may_create_record(herd_, store_, key); !may) co_return may;
-  co_return co_await store_.change(key, edit);
+  co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
 /// A validation that fails counts against a limit. Hosts that do not answer are not waited for.
@@ -165,7 +165,8 @@ asio::awaitable<Result<std::string>> CertificateController::claim(std::string na
     begin_order(certificate, facts, id, herd_.self().hex());
     return {};
   });
-  if (auto begun = co_await store_.change(key, begin); !begun) co_return begun.error();
+  if (auto begun = co_await change_or_create(herd_, store_, key, begin); !begun)
+    co_return begun.error();
   co_return id;
 }
 

@@ -9,6 +9,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/controllers/workloads/shared_time.hpp"
 #include "agent/state/host_daemon.hpp"
+#include "agent/store/split_guard.hpp"
 #include "base/durations.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -203,9 +204,10 @@ asio::awaitable<Result<void>> ClusterSetup::set_up(WorkloadAction action, trust:
     if (find_text(body, "id") != cluster.id) return exists;
     return before.id.empty() ? Result<void>() : update(body);
   };
-  if (auto done = co_await store_.change(key, edit); !done) co_return done.error();
+  if (auto done = co_await change_or_create(herd_, store_, key, edit, &may_create_workload); !done)
+    co_return done.error();
   for (const Job& job : *jobs) {
-    if (auto done = co_await submit(store_, job, true); !done) co_return done.error();
+    if (auto done = co_await submit(herd_, store_, job, true); !done) co_return done.error();
   }
   co_return Result<void>();
 }

@@ -229,7 +229,7 @@ asio::awaitable<Result<json>> JobActions::serve(WorkloadAction action, trust::Pr
   if (operation == "run-job") {
     auto job = read_request(fields, caller);
     if (!job) co_return job.error();
-    if (auto done = co_await submit(store_, *job, false); !done) co_return done.error();
+    if (auto done = co_await submit(herd_, store_, *job, false); !done) co_return done.error();
     co_return inspect(name, caller);
   }
   auto record = find_workload(store_, caller, jobs_prefix, name);

@@ -3,6 +3,7 @@
 #include "agent/controllers/jobs/job_calendar.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/state/older_hosts.hpp"
+#include "agent/store/split_guard.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "model/default_limits.hpp"
@@ -90,7 +91,7 @@ Result<void> may_submit(const Job& job, const json& body, bool ever) {
                   job.short_name(), other.state()));
 }
 
-asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever) {
+asio::awaitable<Result<void>> submit(Herd& herd, Store& store, Job job, bool ever) {
   const std::string key = jobs_prefix + job.name;
   if (const auto record = store.find(key); record && record->is_sure)
     co_return may_submit(job, record->body, ever);
@@ -98,7 +99,7 @@ asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever) {
     if (body.is_null()) body = job;
     return may_submit(job, body, ever);
   };
-  co_return co_await store.change(key, edit);
+  co_return co_await change_or_create(herd, store, key, edit, &may_create_workload);
 }
 
 }  // namespace dockherd::agent

@@ -15,7 +15,7 @@ Result<Job> prepare_job(Herd& herd, const Store& store, const trust::Principal& 
 
 /// Writes its record. A repeat of the same request does nothing; `ever`: also when that job has
 /// ended.
-asio::awaitable<Result<void>> submit(Store& store, Job job, bool ever);
+asio::awaitable<Result<void>> submit(Herd& herd, Store& store, Job job, bool ever);
 /// What submit() says to the body of a record of that name.
 Result<void> may_submit(const Job& job, const json& body, bool ever);
 

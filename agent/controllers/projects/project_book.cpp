@@ -6,6 +6,7 @@
 #include "agent/controllers/services/pinned_images.hpp"
 #include "agent/controllers/services/secret.hpp"
 #include "agent/controllers/workloads/owners.hpp"
+#include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
 #include "base/text.hpp"
@@ -182,7 +183,9 @@ asio::awaitable<Result<void>> ProjectBook::write_sealed(std::string key, std::st
     if (stored && *stored == data) return {};
     return conflict("another release has stored " + key + " at the same moment: try again");
   };
-  co_return co_await store_.change(key, edit);
+  // A release's key is random, so the other side of a split cannot create it too.
+  if (key.starts_with(releases_prefix)) co_return co_await store_.change(key, edit);
+  co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
 asio::awaitable<Result<std::string>> ProjectBook::write_contents(const Project& project,
@@ -221,7 +224,7 @@ asio::awaitable<Result<void>> ProjectBook::change(std::string name, Change chang
     }
     return {};
   };
-  co_return co_await store_.change(key, edit);
+  co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
 asio::awaitable<Result<void>> ProjectBook::change_release(

@@ -235,7 +235,7 @@ asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const See
     if (body.is_null()) body = group;
     return Result<void>();
   };
-  co_return co_await store_.change(key, edit);
+  co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
 asio::awaitable<Result<void>> GroupFinder::survey() {

@@ -227,7 +227,9 @@ asio::awaitable<Result<void>> SingletonGuard::renew(std::shared_ptr<OwnTask> tas
   };
   const TimePoint began = herd_.clock.now();
   task->lease.attempt(began, time);
-  if (auto written = co_await store_.try_change(key, edit, true); !written) co_return written;
+  auto writing = store_.find(key) == nullptr ? change_or_create(herd_, store_, key, edit)
+                                             : store_.try_change(key, edit, true);
+  if (auto written = co_await std::move(writing); !written) co_return written;
   task->lease.renewed(began, time);
   task->renewed = began;
   controller_.wake();

@@ -4,7 +4,7 @@
 
 #include "agent/claims/user_rules.hpp"
 #include "agent/ingress/route_rights.hpp"
-#include "agent/state/reschedule_rules.hpp"
+#include "agent/store/split_guard.hpp"
 #include "base/hex.hpp"
 #include "base/text.hpp"
 #include "placement/create_rules.hpp"
@@ -89,12 +89,8 @@ Result<Workload> new_workload(Herd& herd, const Store& store, const trust::Princ
                                  : "the herd has " + std::to_string(records.size())) +
                     " " + kind_of(prefix) + "s, which is the limit: delete some first");
   }
-  std::vector<std::string> here, lost;
-  for (const auto& [node, status] : herd.nodes.nodes()) here.push_back(status.hostname);
-  for (const LostNode& host : herd.nodes.lost(herd.clock.now())) lost.push_back(host.hostname);
-  if (may_reschedule(here, lost)) return work;
-  return Error(errc::declined, "too many hosts are lost: " + shortened(join(lost), 200) +
-                                   " (\"dockherd forget\" those that are gone for good)");
+  if (auto may = may_create_workload(herd, store, prefix + work.name); !may) return may.error();
+  return work;
 }
 
 Result<void> check_container(const Herd& herd, const std::string& owner, json body) {
