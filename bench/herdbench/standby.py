@@ -55,7 +55,9 @@ class Volumes:
     def remove(self) -> None:
         self.first.docker("rm", "-f", "db")
         # A volume that is removed at its own daemon would keep its standby.
-        until(lambda: self.agents[0].request("DELETE", "/volumes/rows", timeout=120).status == 204, 60, "the volume is removed", interval=0.5)
+        reply = self.agents[0].request("DELETE", "/volumes/rows", timeout=600)
+        if reply.status != 204:
+            raise RuntimeError(f"removing the volume: {reply.text}")
         until(lambda: not any(host.containers() for host in self.hosts.values()), 60, "the standby is gone", interval=0.2)
 
 

@@ -346,7 +346,9 @@ asio::awaitable<void> VolumeCalls::remove(ApiRequest& request) {
     auto refusal = co_await refusal_of(holders, request.route.name);
     if (refusal) co_return co_await answer_as(context_, request.exchange, std::move(*refusal));
   }
-  auto answers = co_await call_nodes(context_, holders, std::move(call), change_deadline(context_));
+  // A daemon answers only when it has deleted every file.
+  auto answers =
+      co_await call_nodes(context_, holders, std::move(call), context_.clock.now() + longest_walk);
   HostAnswer removed = removal_answer(std::move(answers));
   if (removed.status == 204)
     co_await remove_home_record(context_, std::move(holders), request.route.name);

@@ -218,3 +218,16 @@ def test_the_first_ping_after_a_start_has_the_daemon_s_api_version(tmp_path: pat
         faults.write_text("slow:1000 /version\n")
         agent.start()
         assert agent.get("/_ping").headers["Api-Version"] == "1.41"
+
+
+@pytest.mark.long  # The test of missing lists above has a slow daemon, too.
+def test_removing_a_volume_with_many_files_is_waited_for(tmp_path: pathlib.Path) -> None:
+    faults = tmp_path / "faults"
+    faults.write_text("slow:35000 /volumes/photos?\n")
+    with LoopbackHerd(2, daemons=[("--volumes",), ("--volumes", "--faults", str(faults))]) as herd:
+        herd_is_whole(herd.agents)
+        agent = herd.agents[0]
+        created = agent.request("POST", "/volumes/create", json.dumps({"Name": "photos"}), {"Content-Type": "application/json"})
+        assert created.status == 201, created
+        removed = agent.request("DELETE", "/volumes/photos?force=0", timeout=120)
+        assert removed.status == 204, removed
