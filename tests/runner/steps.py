@@ -63,7 +63,10 @@ def _pytest(name: str, options: Command, limit: float, environment: Environment,
     sudo = ["sudo", "-E"] if as_root and os.geteuid() != 0 else []
     report = log_of(name).with_suffix(".xml")  # It stays, as it has the seconds of each test.
     report.unlink(missing_ok=True)
-    code, seconds = run(name, [*sudo, "env", "-C", checkout, "/usr/bin/python3", "-m", "pytest", "-q",
+    failures = report.with_suffix(".failures")
+    failures.unlink(missing_ok=True)
+    variables = [f"PYTHONPATH={pathlib.Path(__file__).resolve().with_name('plugins')}", f"DOCKHERD_TEST_FAILURES={failures}"]
+    code, seconds = run(name, [*sudo, "env", "-C", checkout, *variables, "/usr/bin/python3", "-m", "pytest", "-q", "-p", "early_failures",
                                "-p", "no:cacheprovider", f"--junitxml={report}", "--durations=30", *options],
                         limit, environment)
     cases = reports.pytest_cases(report)

@@ -219,3 +219,10 @@ def test_a_sanitizers_report_fails_the_step_although_no_test_has_noticed(tmp_pat
     ('failed on teardown with "page.PageComplaints: a request failed"', True)])
 def test_of_failed_teardowns_only_a_browsers_complaint_is_tried_again(said: str, is_tried_again: bool) -> None:
     assert reports.may_try_again([reports.Case("test", "failed", said)]) == is_tried_again
+
+
+def test_a_failure_is_saved_even_if_pytest_is_killed_later(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "test_x.py").write_text("import os\ndef test_a(): assert 1 + 1 == 3\ndef test_b(): os.kill(os.getpid(), 9)\n")
+    assert steps.pytest("x", "test_x.py", limit=120).failed
+    saved = (tmp_path / "logs" / "x.failures").read_text()
+    assert "test_x.py::test_a" in saved and "1 + 1" in saved
