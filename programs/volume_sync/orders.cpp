@@ -97,6 +97,7 @@ std::string Orders::on_sender(const std::string& order, const Words& words) {
   if (order == "send-pass") return text_of(sender_.send_pass(open_volumes(), Writers::run));
   if (order == "send-frozen") return send_frozen(words);
   if (order == "send-stamp") {
+    open_volumes();  // A new file in a volume that Docker is removing would make that fail.
     const auto stamp = [&](const std::string& volume) {
       return raise_stamp(root_.get(), volume, digits_of(words.at(0)));
     };

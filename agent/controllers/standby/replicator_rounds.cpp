@@ -12,6 +12,18 @@ namespace {
 constexpr std::chrono::minutes prepared_again_after{1};
 constexpr std::size_t last_rounds_at_once = 8;
 
+/// A round must not replace the copy with what is left of a volume that Docker is deleting. The
+/// daemon locks a volume for its removal, so an inspection is answered only afterwards.
+asio::awaitable<Result<void>> check_not_being_removed(HostDaemon daemon, GroupVersion group) {
+  for (const std::string& name : volume_names(*group)) {
+    const auto found = co_await daemon.find("/volumes/" + name);
+    if (!found) co_return found.error();
+    if (found->is_null())
+      co_return Error(errc::declined, "the volume " + name + " has been removed");
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 /// Later than all moments before, also when the clock has been set back.
@@ -61,6 +73,8 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
   copy.report.sent += bytes - before;
   if (!round && session->may_have_frozen()) guard_.check_again(*group);
   if (!round) co_return round.error();
+  auto checking = check_not_being_removed(daemons_.own(), group);
+  if (auto intact = co_await std::move(checking); !intact) co_return intact;
   const StandbyHost* const standby = group->standby_on(host);
   if (copy.may_have_limit || (standby != nullptr && standby->at_most != CopyMoment())) {
     if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;

@@ -255,3 +255,12 @@ def test_writers_are_frozen_for_the_last_pass_and_never_stay_so(pair: Pair, cgro
         thaw(scope, os.listdir(scope))
         writer.kill()
         writer.wait()
+
+
+def test_no_stamp_is_created_in_a_volume_that_docker_is_removing(pair: Pair) -> None:
+    pair.begin()
+    pair.send()
+    pair.volume.rmdir()
+    with pytest.raises(OSError, match="_data"):
+        pair.sender.ask("send-stamp 1")
+    assert not pair.volume.with_name("dockherd-stamp").exists()

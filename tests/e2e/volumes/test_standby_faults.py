@@ -369,3 +369,23 @@ def test_a_container_that_its_daemon_starts_again_gets_no_clients(standbys: Stan
     standbys.kept("db")
     assert set(standbys.docker("exec", "client", "cat", "/seen").lines) == {f"Address: {address}"}
     assert standbys.hosts["host1"].docker("ps", "-a", "--filter", "name=db-before-failover", "--format", "{{.State}}") == "exited"
+
+
+def test_a_volume_that_its_daemon_removes_slowly_keeps_a_whole_copy(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    host = standbys.hosts["host1"]
+    standbys.write("db")
+    standbys.docker("exec", "db", "touch", "/a/one", "/a/two")
+    standbys.current("db")
+    standbys.docker("rm", "-f", "db")
+    standbys.current("db")
+    # Deleting a large file takes seconds, and nothing else changes in the volume meanwhile.
+    log = tmp_path / "strace.log"
+    host.spawn("timeout", "60", "strace", "-f", "-p", host.run("pidof", "-s", "dockerd").stdout.strip(), "-e", "trace=unlinkat",
+               "-P", host.directory / "data/volumes/db/_data", "-e", "inject=unlinkat:delay_exit=3s", log=log)
+    until(lambda: "attached" in log.read_text(), 30)
+    host.docker("volume", "rm", "db")
+    host.run("kill", host.run("pidof", "strace").stdout.strip())
+    assert "DELAYED" in log.read_text()
+    until(lambda: "is gone from host1" in str(standbys.volume("db")), 60, interval=0.5)
+    standbys.dockherd("failover", "-y", "db")
+    assert standbys.docker("run", "--rm", "-v", "db:/a", "busybox", "ls", "/a").lines == ["one", "rows", "starts", "two"]
