@@ -25,19 +25,33 @@ std::string with_advice_to_forget(const std::vector<std::string>& lost) {
   return shortened(join(lost), 200) + " (\"dockherd forget\" those that are gone for good)";
 }
 
-/// Waits until most hosts have answered, or until the silent ones are known to be lost.
-asio::awaitable<void> probe_for_split(Herd& herd) {
+/// An older agent does not know the step, but its refusal also shows that it can be reached.
+bool has_replied(const StepAnswers::value_type& answer) {
+  return answer.second || answer.second.error().docker_status != 0;
+}
+
+/// Fails if this agent would be on the smaller side once the hosts that do not answer are lost.
+asio::awaitable<Result<void>> probe_for_split(Herd& herd) {
   const std::vector<std::string> present = present_hostnames(herd);
   const std::size_t herd_size = present.size() + lost_hostnames(herd).size();
-  if (herd_size <= replicas_of_a_record) co_return;  // The write itself needs most hosts.
+  // In so small a herd, the write itself needs most hosts.
+  if (herd_size <= replicas_of_a_record) co_return Result<void>();
   const std::function is_majority = [herd_size](const StepAnswers& answers) {
-    const auto answered = std::ranges::count_if(
-        answers, [](const auto& each) { return static_cast<bool>(each.second); });
-    return 2 * static_cast<std::size_t>(answered) > herd_size;
+    return 2 * static_cast<std::size_t>(std::ranges::count_if(answers, has_replied)) > herd_size;
   };
   const std::set<std::string> hosts(present.begin(), present.end());
   const json body = json::object();
-  co_await ask_hosts(herd, hosts, "time", body, herd.settings.task_timeout, is_majority);
+  const StepAnswers answers =
+      co_await ask_hosts(herd, hosts, "time", body, herd.settings.task_timeout, is_majority);
+
+  std::vector<std::string> reached, silent = lost_hostnames(herd);
+  for (std::string& host : present_hostnames(herd)) {
+    const auto answer = answers.find(host);
+    (answer == answers.end() || has_replied(*answer) ? reached : silent).push_back(std::move(host));
+  }
+  if (may_reschedule(reached, silent)) co_return Result<void>();
+  co_return Error(errc::declined, "too many hosts do not answer: " + shortened(join(silent), 200) +
+                                      ". Check their network, and try again");
 }
 
 }  // namespace
@@ -73,11 +87,13 @@ Result<void> may_create_workload(const Herd& herd, const Store& /*store*/,
 asio::awaitable<Result<void>> change_or_create(Herd& herd, Store& store, std::string key,
                                                RecordEdit edit,
                                                decltype(&may_create_record) may_create) {
-  if (store.find(key) == nullptr) co_await probe_for_split(herd);
+  Result<void> probed;
+  if (store.find(key) == nullptr) probed = co_await probe_for_split(herd);
   const RecordEdit guarded = [&](json& body) -> Result<void> {
     const bool existed = !body.is_null();
     if (auto edited = edit(body); !edited || existed || body.is_null()) return edited;
-    return may_create(herd, store, key);
+    if (auto may = may_create(herd, store, key); !may) return may;
+    return probed;
   };
   co_return co_await store.change(key, guarded);
 }
