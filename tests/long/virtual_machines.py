@@ -13,7 +13,7 @@ from herdlab.host import Host
 # Emulated, a machine would take a quarter of an hour to install these.
 PACKAGES = ("linux-image-amd64", "zstd", "systemd-sysv", "udev", "dbus", "apparmor", "systemd-resolved", "openssh-server", "iproute2",
             "procps", "curl", "docker.io", "haproxy", "lego", "nftables", "wireguard-tools", "libczmq4", "libsqlite3-0", "netbase", "ca-certificates",
-            "busybox-static", "restic", "firewalld")
+            "busybox-static", "restic", "bind9-dnsutils", "tzdata", "firewalld")
 # $1: the system, $2: the folder for kernel, initrd, disk and key; the others are packages.
 PREPARE = """
 system=$1 made=$2; shift 2
