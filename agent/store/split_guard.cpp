@@ -9,10 +9,11 @@ namespace dockherd::agent {
 
 namespace {
 
+/// Each name once, although a restarted agent is listed under two ids for a moment.
 std::vector<std::string> present_hostnames(const Herd& herd) {
-  std::vector<std::string> names;
-  for (const auto& [node, status] : herd.nodes.nodes()) names.push_back(status.hostname);
-  return names;
+  std::set<std::string> names;
+  for (const auto& [node, status] : herd.nodes.nodes()) names.insert(status.hostname);
+  return {names.begin(), names.end()};
 }
 
 std::vector<std::string> lost_hostnames(const Herd& herd) {
@@ -43,11 +44,13 @@ asio::awaitable<Result<void>> probe_for_split(Herd& herd) {
   const json body = json::object();
   const StepAnswers answers =
       co_await ask_hosts(herd, hosts, "time", body, herd.settings.task_timeout, is_majority);
+  if (is_majority(answers) || std::ranges::all_of(answers, has_replied)) co_return Result<void>();
 
   std::vector<std::string> reached, silent = lost_hostnames(herd);
   for (std::string& host : present_hostnames(herd)) {
     const auto answer = answers.find(host);
-    (answer == answers.end() || has_replied(*answer) ? reached : silent).push_back(std::move(host));
+    if (answer == answers.end()) continue;  // Too old to be asked, so it could be on either side.
+    (has_replied(*answer) ? reached : silent).push_back(std::move(host));
   }
   if (may_reschedule(reached, silent)) co_return Result<void>();
   co_return Error(errc::declined, "too many hosts do not answer: " + shortened(join(silent), 200) +
