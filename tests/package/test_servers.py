@@ -18,7 +18,8 @@ pytestmark = pytest.mark.long  # It installs Docker three times. test_three_host
 # The tests have one network.
 ADDRESSES = {"web1": "203.0.113.10", "web2": "203.0.113.11", "home-box": "203.0.113.12"}
 OWN = mirror()[1]  # A package that was built on Debian 13 does not fit Debian 12.
-STATE = "find /etc/dockherd /var/lib/dockherd /etc/ufw -type f -printf '%p %T@\\n' 2>&1 | sort; systemctl show dockherd -p MainPID"
+# Without the history, which an agent writes every minute.
+STATE = "find /etc/dockherd /var/lib/dockherd /etc/ufw -type f ! -name 'history.db*' -printf '%p %T@\\n' 2>&1 | sort; systemctl show dockherd -p MainPID"
 
 
 @dataclasses.dataclass
@@ -80,9 +81,12 @@ def test_doctor_finds_nothing_on_the_servers(herd: Site) -> None:
 
 
 def test_a_repeat_changes_nothing(herd: Site) -> None:
-    before = [server.run(STATE).stdout for server in herd.servers.values()]
+    def state() -> set[str]:
+        return {f"{name} {line}" for name, server in herd.servers.items() for line in server.run(STATE).stdout.splitlines()}
+
+    before = state()
     assert herd.follow("Installing", slice(1, 2)).count("nothing to change") == 2
-    assert [server.run(STATE).stdout for server in herd.servers.values()] == before
+    assert state() == before
 
 
 def test_a_certificate_is_renewed_and_served_before_it_expires(herd: Site) -> None:
