@@ -1,11 +1,13 @@
-"""The package for arm64 is cross-built, and its agent runs under qemu-user in a herd with one of this machine's."""
+"""The package and the client for arm64 are cross-built. They run under qemu-user, in a herd with an agent of this machine's architecture."""
 
 import pathlib
+import subprocess
 
 import pytest
 
 from docker_cli import Cli, on
 from herdlab import Lab, processes
+from herdlab.agent import ROOT
 from herdlab.cache import CACHE
 from herdlab.debian import output_of
 from herdlab.lab import herd_is_whole
@@ -22,16 +24,27 @@ def installed(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
     return root
 
 
+@pytest.fixture(scope="module")
+def client(installed: pathlib.Path) -> pathlib.Path:
+    """Built in the system that the package's build has set up."""
+    subprocess.run([ROOT / "scripts/in-debian", LIBRARIES.name, "scripts/build", "client-arm64"], check=True)
+    return ROOT / "build/client-arm64/dockherd"
+
+
+def under_qemu(program: pathlib.Path, wrapper: pathlib.Path) -> pathlib.Path:
+    wrapper.write_text(f'#!/bin/sh\nexec qemu-aarch64 -E LD_LIBRARY_PATH={LIBRARIES}/usr/lib/aarch64-linux-gnu '
+                       f'{LIBRARIES}/usr/lib/aarch64-linux-gnu/ld-linux-aarch64.so.1 {program} "$@"\n')
+    wrapper.chmod(0o755)
+    return wrapper
+
+
 def test_the_programs_are_for_arm64(installed: pathlib.Path) -> None:
     for program in ("usr/bin/dockherd", "usr/libexec/dockherd/dockherd-net"):
         assert "AArch64" in output_of("readelf", "-h", installed / program)
 
 
-def test_agents_of_two_architectures_are_one_herd(installed: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    emulated, key = tmp_path / "dockherd", tmp_path / "herd.key"
-    emulated.write_text(f'#!/bin/sh\nexec qemu-aarch64 -E LD_LIBRARY_PATH={LIBRARIES}/usr/lib/aarch64-linux-gnu '
-                        f'{LIBRARIES}/usr/lib/aarch64-linux-gnu/ld-linux-aarch64.so.1 {installed}/usr/bin/dockherd "$@"\n')
-    emulated.chmod(0o755)
+def test_agents_of_two_architectures_are_one_herd(installed: pathlib.Path, client: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    emulated, key = under_qemu(installed / "usr/bin/dockherd", tmp_path / "dockherd"), tmp_path / "herd.key"
     processes.run([emulated, "keygen", key])
     patient = "liveness: {probe_period_ms: 5000, probe_timeout_ms: 4000, suspicion_ms: 20000}\n"
     with Lab() as lab:
@@ -43,6 +56,7 @@ def test_agents_of_two_architectures_are_one_herd(installed: pathlib.Path, tmp_p
             docker = Cli(agent, tmp_path)
             docker("run", "-d", *on(other), "--name", f"on-{other.name}", "-e", "WORD=gr\u00fc\u00df", "busybox", "sleep", "3600")
             assert docker("exec", f"on-{other.name}", "sh", "-c", "echo $WORD").text == "gr\u00fc\u00df"
-        listed = hosts[0].run(emulated, "ps", "--format", "{{.Names}}").stdout.split()
-        assert sorted(listed) == ["on-host1", "on-host2"]
+        for program in (emulated, under_qemu(client, tmp_path / "client")):
+            listed = hosts[0].run(program, "ps", "--format", "{{.Names}}").stdout.split()
+            assert sorted(listed) == ["on-host1", "on-host2"]
         assert [agent.stop() for agent in agents] == [0, 0]
