@@ -29,7 +29,8 @@ def gtest_cases(shards: list[pathlib.Path]) -> list[Case] | None:
     except (OSError, ValueError):
         return None
     return [Case(f"{suite['name']}.{case['name']}",
-                 "failed" if case.get("failures") else "passed" if case["result"] == "COMPLETED" else "skipped")
+                 "failed" if case.get("failures") else "passed" if case["result"] == "COMPLETED" else "skipped",
+                 "\n".join(each["failure"] for each in case.get("failures", [])))
             for suite in suites for case in suite["testsuite"]]
 
 

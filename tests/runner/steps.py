@@ -55,7 +55,11 @@ def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, 
         commands = [["env", f"GTEST_TOTAL_SHARDS={shards}", f"GTEST_SHARD_INDEX={shard}", program,
                      f"--gtest_output=json:{file}", *options] for shard, file in enumerate(files)]
         code, seconds = run_together(name, commands, limit, {**SANITIZER_OPTIONS, **environment})
-        return reports.row_of(name, code, seconds, reports.gtest_cases(files))
+        cases = reports.gtest_cases(files)
+    # The end of the log, which has been shown, names the failed tests but not their assertions.
+    for case in [case for case in cases or [] if case.outcome == "failed"][:5]:
+        print(f"{case.name}: {case.text[:2000]}", flush=True)
+    return reports.row_of(name, code, seconds, cases)
 
 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,

@@ -83,6 +83,14 @@ def test_each_shard_is_counted_and_logged(tmp_path: pathlib.Path, second: str, p
     assert programs.log_of("x").read_text() == "shard 0 of 2\nshard 1 of 2\n"
 
 
+def test_a_failed_assertion_is_shown(tmp_path: pathlib.Path, capsys: pytest.CaptureFixture[str]) -> None:
+    program = tmp_path / "failing"
+    program.write_text(SHARD.replace('"result"', '"failures": [{"failure": "1 is not 2"}], "result"'))
+    program.chmod(0o755)
+    assert steps.gtest("x", program).failed == ["S.of_0"]
+    assert "S.of_0: 1 is not 2" in capsys.readouterr().out
+
+
 def test_every_test_program_and_folder_of_tests_is_in_a_step() -> None:
     declared = re.findall(r"^dockherd_tests\((\w+)", (TESTS / "wire/CMakeLists.txt").read_text(), re.MULTILINE)
     assert sorted(declared) == sorted(run.WIRE_PROGRAMS)
