@@ -82,6 +82,8 @@ struct Node {
   std::unique_ptr<ZmqTransport> transport;
 };
 
+/// A server reads a client's address from the connection, which on loopback may already be closed.
+/// It then logs one of the client's later attempts, so tests wait for that line.
 class Curve : public testing::Test {
  protected:
   bool each_hears_the_other(Node& one, Node& two) {
@@ -95,6 +97,10 @@ class Curve : public testing::Test {
     run_for(loop, milliseconds(2'500));
     EXPECT_EQ(one.listener.count, 0u);
     EXPECT_EQ(two.listener.count, 0u);
+  }
+  void expect_logged_once(const Said& log, const std::string& text) {
+    run_until(loop, [&] { return log.times(text) > 0; });
+    EXPECT_EQ(log.times(text), 1u) << text << " in:\n" << log.text();
   }
 
   asio::io_context loop{1};
@@ -124,8 +130,8 @@ TEST_F(Curve, herds_with_different_keys_hear_nothing_and_each_says_so_once) {
   Node two(loop, {other_key()});
   expect_strangers(one, two);
   for (const Node* node : {&one, &two}) {
-    EXPECT_EQ(node->said.times("was refused"), 1u) << node->said.text();
-    EXPECT_EQ(node->said.times("refuses the key"), 1u) << node->said.text();
+    expect_logged_once(node->said, "was refused");
+    expect_logged_once(node->said, "refuses the key");
     EXPECT_THAT(node->said.text(), HasSubstr("127.0.0.1"));
   }
 }
@@ -346,13 +352,12 @@ TEST_F(Curve, a_seed_refuses_those_with_another_key_or_none_and_both_sides_say_s
   Gossiper two(loop, {other_key()}, 2, "", {"127.0.0.1:5671"});
   Gossiper three(loop, {}, 3, "", {"127.0.0.1:5671"});
   run_for(loop, milliseconds(2'500));
-  run_until(loop, [&] { return two.said.times("gossip seed lost") > 0; });
   for (const Gossiper* gossiper : {&seed, &two, &three}) {
     EXPECT_TRUE(gossiper->listener.sightings.empty());
   }
-  EXPECT_EQ(seed.said.times("gossip refused"), 1u) << seed.said.text();
-  EXPECT_EQ(two.said.times("it has another key, or none"), 1u) << two.said.text();
-  EXPECT_EQ(three.said.times("gossip seed lost"), 1u) << three.said.text();
+  expect_logged_once(seed.said, "gossip refused");
+  expect_logged_once(two.said, "it has another key, or none");
+  expect_logged_once(three.said, "gossip seed lost");
 }
 
 }  // namespace

@@ -72,8 +72,9 @@ def test_another_key_is_not_in_and_both_sides_say_so_once(network, start, keys, 
     ours = start(network.hosts[:2], keys[0], cluster=cluster)
     theirs = start(network.hosts[2:], keys[1] if other == "another key" else None, cluster=cluster)
     all_see(ours)
-    throughout(lambda: all(len(agent.nodes()) == 2 for agent in ours), 4)
     stranger = network.hosts[2].address
+    until(lambda: said(ours[0], f"address={stranger}"), 60)
+    throughout(lambda: all(len(agent.nodes()) == 2 for agent in ours), 4)
     assert said(ours[0], f"address={stranger}") == 1, ours[0].log_text()
     if by == "beacon":
         all_see(theirs)
