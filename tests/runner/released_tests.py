@@ -106,8 +106,15 @@ def reword(checkout: pathlib.Path) -> None:
         file.write_text(text)
 
 
+def pass_go_options(checkout: pathlib.Path) -> None:
+    """Makes the release's lab hand them to its daemons, as today's does."""
+    file = checkout / "tests" / "lab" / "herdlab" / "processes.py"
+    file.write_text(file.read_text().replace('for name in ("ASAN_OPTIONS"', f'for name in (*{list(steps.GO_OPTIONS)}, "ASAN_OPTIONS"'))
+
+
 def run(commit: str, checkout: pathlib.Path, programs: pathlib.Path) -> Iterator[Row]:
     reword(checkout)
+    pass_go_options(checkout)
     left_out = [f"--deselect=tests/e2e/{test}" for test in OUTDATED[commit]]
     # With -vv the log names each failure at once, also in a run that reaches its limit.
     # With this PATH they find one docker command, and run once.
