@@ -26,9 +26,31 @@ class VolumeAccidents : StandbySimulation {
       damage(hit);
       const Writes surviving = writes_on_disks();
       stay_away(hit);
-      if (recover() && !writes_on_disks().contains(*surviving.rbegin()))
-        checker.complaints.insert("the newest surviving write is on no disk");
+      recover_with_newest_of(surviving);
     }
+    return checker.complaints;
+  }
+
+  /// The standby is filled anew while the primary's clock is behind the time of its snapshot.
+  std::set<std::string> restore_after_clock_was_set_back() {
+    SimHost& host = world.host(primary);
+    SimHost& standby = world.host(find_text(row()["standbys"][0], "host"));
+    const Snapshot snapshot = snapshot_of(host);
+    power_off(host);
+    power_off(standby);
+    restore_docker(standby, Snapshot());
+    host.clock_offset = -24h;
+    heal();
+    run_for(30s);
+    if (!recover()) return checker.complaints;
+
+    power_off(host);
+    host.state.entries = snapshot.state;
+    restore_docker(host, snapshot);
+    const Writes surviving = writes_on_disks();
+    heal();
+    run_for(5s);
+    recover_with_newest_of(surviving);
     return checker.complaints;
   }
 
@@ -43,6 +65,11 @@ class VolumeAccidents : StandbySimulation {
     return {host.state.entries, world.volumes[host.hostname()], disks.of[host.hostname()]};
   }
 
+  void restore_docker(const SimHost& hit, const Snapshot& snapshot) {
+    world.volumes[hit.hostname()] = snapshot.volumes;
+    disks.of[hit.hostname()] = snapshot.files;
+  }
+
   /// The agent's state and Docker's data may be on separate disks.
   void damage(SimHost& hit) {
     const bool is_erased = world.random.chance(0.4), hits_state = world.random.chance(0.6),
@@ -54,8 +81,7 @@ class VolumeAccidents : StandbySimulation {
     hit.clock_offset = 24h * world.random.between(-1, 1);
     if (hits_state) hit.state.entries = snapshot.state;
     if (!hits_docker) return;
-    world.volumes[hit.hostname()] = snapshot.volumes;
-    disks.of[hit.hostname()] = snapshot.files;
+    restore_docker(hit, snapshot);
     if (!is_erased) return;
     for (const auto& [id, each] : std::map(hit.daemon().containers())) hit.daemon().remove(id, {});
   }
@@ -95,6 +121,11 @@ class VolumeAccidents : StandbySimulation {
     return false;
   }
 
+  void recover_with_newest_of(const Writes& surviving) {
+    if (recover() && !writes_on_disks().contains(*surviving.rbegin()))
+      checker.complaints.insert("the newest surviving write is on no disk");
+  }
+
   bool has_recovered(json volume) {
     const auto writing = writers();
     if (writing.size() != 1 || !volume["former"].empty() || volume["standbys"].size() != 1)
@@ -118,6 +149,10 @@ class VolumeAccidents : StandbySimulation {
 TEST(VolumeAccidents, lose_no_surviving_data_for_many_seeds) {
   for (const std::uint64_t seed : seeds_to_run(1, 0))
     EXPECT_THAT(VolumeAccidents(seed).run(3), testing::IsEmpty()) << "seed " << seed;
+}
+
+TEST(VolumeAccidents, a_restored_snapshot_is_noticed_after_the_clock_was_set_back) {
+  EXPECT_THAT(VolumeAccidents(1).restore_after_clock_was_set_back(), testing::IsEmpty());
 }
 
 TEST(Standby, a_host_that_has_lost_its_records_and_boots_alone_does_not_undo_a_failover) {

@@ -32,6 +32,10 @@ std::int64_t Replicator::next_moment(Replication& replication, const KnownGroup&
   for (const StandbyHost& standby : group.standbys) {
     if (standby.at_most.first == group.epoch) last = std::max(last, standby.at_most.second);
   }
+  // After a restart, a standby without a copy cannot tell how far the earlier rounds had come.
+  if (const RoundsNote* const sent = guard_.sent_rounds.find(group)) {
+    for (const auto& [standby, moment] : sent->last) last = std::max(last, moment);
+  }
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       herd_.clock.wall_now().time_since_epoch());
   last = std::max<std::int64_t>(last + 1, now.count());
