@@ -98,6 +98,17 @@ class Curve : public testing::Test {
     EXPECT_EQ(one.listener.count, 0u);
     EXPECT_EQ(two.listener.count, 0u);
   }
+  /// A bare TCP connection, once the node has accepted it and noted its address.
+  asio::ip::tcp::socket connect_to(const Node& node) {
+    const std::string endpoint = node.transport->endpoint();
+    const auto port =
+        static_cast<std::uint16_t>(std::stoi(endpoint.substr(endpoint.rfind(':') + 1)));
+    asio::ip::tcp::socket caller(loop);
+    caller.connect({asio::ip::address_v4::loopback(), port});
+    EXPECT_TRUE(run_until(loop, [&] { return caller.available() > 0; }));
+    run_for(loop, milliseconds(200));
+    return caller;
+  }
   void expect_logged_once(const Said& log, const std::string& text) {
     run_until(loop, [&] { return log.times(text) > 0; });
     EXPECT_EQ(log.times(text), 1u) << text << " in:\n" << log.text();
@@ -140,23 +151,18 @@ TEST_F(Curve, an_agent_without_a_key_is_not_in) {
   Node one(loop, {herd_key()});
   Node two(loop, {}, 2);
   expect_strangers(one, two);
-  // On a busy machine a caller may hang up before it is refused. An agent calls again then.
-  const auto was_refused = [&one] { return one.said.times("was refused") > 0; };
-  for (int calls = 0; calls < 50 && !was_refused(); ++calls) {
-    two.call(one, "again");
-    run_until(loop, was_refused, milliseconds(200));
-  }
-  EXPECT_EQ(one.said.times("was refused"), 1u) << one.said.text();
+  // libzmq may hang up before it is refused, which is not logged. This caller waits.
+  asio::ip::tcp::socket caller = connect_to(one);
+  std::string greeting(64, '\0');  // ZMTP 3.0, without security.
+  greeting[0] = '\xff';
+  greeting.replace(9, 2, "\x7f\x03").replace(12, 4, "NULL");
+  caller.send(asio::buffer(greeting));
+  expect_logged_once(one.said, "was refused");
 }
 
 TEST_F(Curve, a_caller_that_hangs_up_during_the_handshake_is_not_said_to_have_another_key) {
   Node one(loop, {herd_key()});
-  const std::string endpoint = one.transport->endpoint();
-  const auto port = static_cast<std::uint16_t>(std::stoi(endpoint.substr(endpoint.rfind(':') + 1)));
-  asio::ip::tcp::socket caller(loop);
-  caller.connect({asio::ip::address_v4::loopback(), port});
-  run_for(loop, milliseconds(200));
-  caller.close();
+  connect_to(one).close();
   Node two(loop, {herd_key()});
   ASSERT_TRUE(each_hears_the_other(one, two));
   run_for(loop, milliseconds(200));
