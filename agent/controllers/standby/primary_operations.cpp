@@ -19,6 +19,15 @@ asio::awaitable<void> stop_mounter(HostDaemon own, std::string id, std::string c
   if (!stopped && stopped.error().docker_status != 404) *outcome = stopped;
 }
 
+/// A volume that has never been sent has the stamp 0, which does not count.
+std::optional<std::int64_t> oldest_stamp(const RoundsNote::Stamps& stamps) {
+  std::optional<std::int64_t> oldest;
+  for (const auto& [volume, stamp] : stamps) {
+    if (stamp != 0) oldest = std::min(stamp, oldest.value_or(stamp));
+  }
+  return oldest;
+}
+
 }  // namespace
 
 asio::awaitable<Result<void>> PrimaryGuard::store_note(Entry entry) {
@@ -93,18 +102,21 @@ asio::awaitable<Result<void>> PrimaryGuard::thaw(Entry entry) {
 /// A standby that does not answer now is compared before it gets its next round.
 asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion group,
                                                                   VolumeTool& tool) {
-  if (sent_rounds.find(*group) == nullptr) {
-    // A snapshot may be taken long before the first round ends.
-    const CopyMoment now(group->epoch, (wall_seconds(herd_) + 1) * 1'000);
-    co_await sent_rounds.note(group->id, group->primary, now, std::set<std::string>());
-    co_return Result<void>();
-  }
-  const RoundsNote::Stamps noted = sent_rounds.find(*group)->stamps;
+  RoundsNote::Stamps noted;
+  if (const RoundsNote* const sent = sent_rounds.find(*group)) noted = sent->stamps;
   RoundsNote::Stamps found;
   for (const std::string& name : volume_names(*group)) {
     const auto answer = co_await tool.ask("mark-of " + name);
     if (!answer) co_return answer.error();
     if (answer->text("mark") == group->mark(group->epoch)) found[name] = answer->number("stamp");
+  }
+  if (sent_rounds.find(*group) == nullptr) {
+    // If the agent has lost its state, only the stamps tell how old the volumes are. Without
+    // stamps the note starts now, because a snapshot may be taken long before the first round ends.
+    const std::optional<std::int64_t> stamp = oldest_stamp(found);
+    const CopyMoment start(group->epoch, stamp.value_or((wall_seconds(herd_) + 1) * 1'000));
+    co_await sent_rounds.note(group->id, group->primary, start, std::set<std::string>());
+    if (!stamp) co_return Result<void>();
   }
   sent_rounds.correct(*group, noted, found);
   std::set<std::string> hosts;

@@ -108,6 +108,22 @@ def test_a_primary_that_is_restored_from_a_snapshot_spares_its_standby(tmp_path:
         assert shop.kept("shop_rows")["host"] == "host1" and "removed" not in shop.docker("config", "ls").out
 
 
+@pytest.mark.long  # The simulation has each of the two accidents: VolumeAccidents.
+def test_an_old_volume_is_noticed_by_an_agent_that_has_lost_its_state(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        host = shop.hosts["host1"]
+        shop.insert_and_copy()
+        snapshot = host.disk.snapshot()
+        row = shop.insert_and_copy()
+        host.restore(snapshot)
+        processes.run(["rm", "-r", shop.agent("host1").state_directory])
+        shop.repair()
+        shop.until_doctor_says("is older than its standby")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+
+
 @pytest.mark.long  # The simulation has it: VolumeAccidents.
 def test_volumes_and_records_on_separate_disks_are_restored_separately(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:
