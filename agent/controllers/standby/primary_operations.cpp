@@ -115,7 +115,11 @@ asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion g
     // stamps the note starts now, because a snapshot may be taken long before the first round ends.
     const std::optional<std::int64_t> stamp = oldest_stamp(found);
     const CopyMoment start(group->epoch, stamp.value_or((wall_seconds(herd_) + 1) * 1'000));
-    co_await sent_rounds.note(group->id, group->primary, start, std::set<std::string>());
+    std::set<std::string> oldest;  // The note follows them if the current disk is put back.
+    for (const auto& [name, moment] : found) {
+      if (moment == stamp) oldest.insert(name);
+    }
+    co_await sent_rounds.note(group->id, group->primary, start, oldest);
     if (!stamp) co_return Result<void>();
   }
   sent_rounds.correct(*group, noted, found);

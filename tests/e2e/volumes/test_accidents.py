@@ -109,18 +109,29 @@ def test_a_primary_that_is_restored_from_a_snapshot_spares_its_standby(tmp_path:
 
 
 @pytest.mark.long  # The simulation has each of the two accidents: VolumeAccidents.
-def test_an_old_volume_is_noticed_by_an_agent_that_has_lost_its_state(tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize("remedy", ["failover", "current disk"])
+def test_an_old_volume_is_noticed_by_an_agent_that_has_lost_its_state(tmp_path: pathlib.Path, remedy: str) -> None:
     with shop_herd(2, tmp_path) as shop:
         shop.open_on("host1")
         host = shop.hosts["host1"]
         shop.insert_and_copy()
         snapshot = host.disk.snapshot()
         row = shop.insert_and_copy()
+        agent, volume = shop.agent("host1"), host.directory / "data" / "volumes" / "shop_rows"
+        agent.stop()
+        processes.run(["cp", "-a", volume, tmp_path / "current"])
         host.restore(snapshot)
-        processes.run(["rm", "-r", shop.agent("host1").state_directory])
+        processes.run(["rm", "-r", agent.state_directory])
         shop.repair()
         shop.until_doctor_says("is older than its standby")
-        shop.dockherd("failover", "-y", "shop_rows")
+        if remedy == "failover":
+            shop.dockherd("failover", "-y", "shop_rows")
+        else:
+            agent.stop()
+            host.daemon.stop()
+            processes.run(["rm", "-r", volume])
+            processes.run(["mv", tmp_path / "current", volume])
+            shop.repair()
         shop.until_it_serves(row)
 
 
