@@ -128,10 +128,12 @@ std::optional<VolumeObstacle> VolumeBook::obstacle_to(const std::string& volume)
   if (!is_loaded_ || !restoring_) return VolumeObstacle{"this host's agent is starting", true};
   if (const auto held = held_.find(volume); held != held_.end())
     return VolumeObstacle{held->second, true};
-  if (auto obstacle = unfinished_restore_of(volume)) return obstacle;
   const GroupVersion group = with_volume(volume);
-  if (group == nullptr) return std::nullopt;
   const std::string& self = herd_.settings.hostname;
+  // A task must go to the primary, whatever a restore has left on this host.
+  const bool is_elsewhere = group != nullptr && group->guards && group->primary != self;
+  if (auto obstacle = unfinished_restore_of(volume); obstacle && !is_elsewhere) return obstacle;
+  if (group == nullptr) return std::nullopt;
   if (group->primary != self) {
     if (!group->guards) return std::nullopt;
     if (group->moving_to == self) return VolumeObstacle{subject + " is moving to this host", true};

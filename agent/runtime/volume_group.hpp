@@ -44,6 +44,8 @@ DOCKHERD_JSON_STRUCT(GroupContainer, id, name, image, image_id, service, body, r
 
 /// Orders copies: the epoch of the primary, and milliseconds since 1970 by its clock.
 using CopyMoment = std::pair<std::int64_t, std::int64_t>;
+/// The moment of the copy that an old primary makes of its own files after a handover.
+inline constexpr std::int64_t handed_over_moment = 1;
 
 struct StandbyHost {
   std::string host;
@@ -94,6 +96,9 @@ struct VolumeGroup {
   /// Each write by which the primary confirms that it still is. When the count has not changed for
   /// `failover_after` seconds, the primary has stopped the containers. 0: it does not stop them.
   std::int64_t renewals = 0, failover_after = 0;
+  /// Follows `renewals` while the primary stamps its rounds. An older agent sends rounds without
+  /// stamps, and raises only `renewals` before it does.
+  std::int64_t stamped_renewals = -1;
 
   std::map<std::string, GroupVolume> volumes;
   std::vector<GroupContainer> containers;  ///< Oldest first.
@@ -121,6 +126,8 @@ struct VolumeGroup {
   std::string copy_volume() const { return "dockherd-storage-standby-" + id; }
   /// Whether containers may mount its volumes on the primary only.
   bool is_guarded() const;
+  /// Whether the stamps beside the primary's volumes cover all rounds of this epoch.
+  bool is_stamped() const { return stamped_renewals == renewals; }
 
   const StandbyHost* standby_on(const std::string& host) const;
   StandbyHost* standby_on(const std::string& host);
@@ -129,9 +136,9 @@ struct VolumeGroup {
   void give_to(const std::string& host);
   void note_used_hosts();
 };
-DOCKHERD_JSON_STRUCT(VolumeGroup, id, owner, primary, epoch, renewals, failover_after, volumes,
-                     containers, standbys, former, is_promoting, needs_home, to_start, moving_to,
-                     move, is_restoring, backup, used)
+DOCKHERD_JSON_STRUCT(VolumeGroup, id, owner, primary, epoch, renewals, failover_after,
+                     stamped_renewals, volumes, containers, standbys, former, is_promoting,
+                     needs_home, to_start, moving_to, move, is_restoring, backup, used)
 
 /// Whether Docker has made the name up.
 bool is_anonymous_volume(std::string_view name);

@@ -32,16 +32,12 @@ asio::awaitable<Result<void>> LabelMigration::import_labels() {
       if (!kind.is_public) changes[duplicate_prefix + name] = "";
     }
   }
-  // Whichever agent wrote these labels has noted neither the rounds that it sent to standbys, nor
-  // the restores that it finished.
+  // Whichever agent wrote these labels has not noted the restores that it finished.
   const auto is_note = [](const auto& each) { return each.first.starts_with(duplicate_prefix); };
   if (std::ranges::any_of(changes, is_note)) {
-    const std::array outdated_kinds{stored_rounds, stored_restores};
-    for (const LocalKind& kind : outdated_kinds) {
-      const auto outdated = co_await database_.list(kind.prefix);
-      if (!outdated) co_return outdated.error();
-      for (const LocalEntry& entry : *outdated) changes[entry.name] = std::nullopt;
-    }
+    const auto outdated = co_await database_.list(stored_restores.prefix);
+    if (!outdated) co_return outdated.error();
+    for (const LocalEntry& entry : *outdated) changes[entry.name] = std::nullopt;
   }
   // A note stays until the next start, in case a power cut undoes the removal of its label.
   for (const std::string& note : unmatched) changes[note] = std::nullopt;

@@ -28,7 +28,6 @@ inline constexpr std::array labelled_kinds{stored_replicas, stored_primary_notes
                                            stored_moves};
 
 inline constexpr LocalKind stored_tombstones{nullptr, "tombstone/"};
-inline constexpr LocalKind stored_rounds{nullptr, "rounds/"};
 inline constexpr LocalKind stored_restores{nullptr, "restoring/"};
 inline constexpr LocalKind stored_routes{nullptr, "routes"};
 inline constexpr LocalKind stored_disk{nullptr, "disk"};

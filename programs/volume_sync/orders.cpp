@@ -98,12 +98,9 @@ std::string Orders::on_sender(const std::string& order, const Words& words) {
   if (order == "send-frozen") return send_frozen(words);
   if (order == "send-stamp") {
     open_volumes();  // A new file in a volume that Docker is removing would make that fail.
-    const auto stamp = [&](const std::string& volume) {
-      return raise_stamp(root_.get(), volume, digits_of(words.at(0)));
-    };
-    return std::ranges::all_of(volumes_, stamp) ? "is_stamped=1" : "is_stamped=0";
-  }
-  if (order == "send-volumes") {
+    for (const std::string& volume : volumes_)
+      set_stamp(root_.get(), volume, words.at(0), digits_of(words.at(1)));
+  } else if (order == "send-volumes") {
     mark_ = words.at(0);
     volumes_ = from_on(words, 1);
   } else if (order == "send-inventory") {
@@ -137,13 +134,18 @@ std::string Orders::on_copy(const std::string& order, const Words& words) {
 }
 
 std::string Orders::on_folders(const std::string& order, const Words& words) {
-  if (order == "mark-of")
-    return "mark=" + mark_of(root_.get(), words.at(0)) +
-           " stamp=" + std::to_string(stamp_of(root_.get(), words.at(0)));
+  if (order == "mark-of") {
+    std::string answer = "mark=" + mark_of(root_.get(), words.at(0));
+    for (const auto& [name, moment] : stamps_of(root_.get(), words.at(0)))
+      answer.append(" ").append(name).append("=").append(std::to_string(moment));
+    return answer;
+  }
   if (order == "is-empty")
     return is_empty_folder(root_.get(), words.at(0)) ? "is_empty=1" : "is_empty=0";
   if (order == "mark") {
     set_mark(root_.get(), words.at(0), words.size() > 1 ? words[1] : "");
+  } else if (order == "stamp") {
+    set_stamp(root_.get(), words.at(0), "", digits_of(words.at(1)));
   } else if (order == "move") {
     move_folder(root_.get(), words.at(0), words.at(1));
   } else if (order == "sync") {

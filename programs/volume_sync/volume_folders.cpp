@@ -1,7 +1,6 @@
 #include "programs/volume_sync/volume_folders.hpp"
 
 #include <fcntl.h>
-#include <sys/file.h>
 
 #include "base/split.hpp"
 
@@ -10,7 +9,7 @@ namespace dockherd::volume_sync {
 namespace {
 
 constexpr const char* mark_file = "dockherd-mark";
-constexpr const char* stamp_file = "dockherd-stamp";
+const std::string own_file_prefix = "dockherd-";
 
 OwnedDescriptor folder_above(int root, const std::string& path) {
   return open_entry(root, path.substr(0, path.rfind('/')), O_DIRECTORY);
@@ -29,21 +28,33 @@ void set_mark(int root, const std::string& volume, const std::string& mark) {
   checked(::fsync(folder.get()), volume);
 }
 
-std::int64_t stamp_of(int root, const std::string& volume) {
-  return number_of<std::int64_t>(read_file(root, volume + "/" + stamp_file)).value_or(0);
+std::map<std::string, std::int64_t> stamps_of(int root, const std::string& volume) {
+  std::map<std::string, std::int64_t> stamps;
+  const std::string mark = mark_of(root, volume);
+  const OwnedDescriptor folder(::openat(root, volume.c_str(), O_DIRECTORY | O_NOFOLLOW));
+  if (mark.empty() || !folder.is_open()) return stamps;
+  for (const std::string& name : names_in(folder.get())) {
+    if (!name.starts_with(own_file_prefix + "stamp")) continue;
+    const std::string text = read_file(folder.get(), name);
+    const auto [its_mark, moment] = halves_of(halves_of(text, '\n').first, ' ');
+    if (its_mark == mark) stamps[name.substr(own_file_prefix.size())] = digits_of(moment);
+  }
+  return stamps;
 }
 
-/// It overwrites the file in place, which needs no free space. The text never gets shorter.
-bool raise_stamp(int root, const std::string& volume, std::int64_t moment) {
-  const std::string path = volume + "/" + stamp_file, text = std::to_string(moment);
-  const OwnedDescriptor file(::openat(root, path.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW, 0600));
-  // Each standby has a sender of its own.
-  if (!file.is_open() || ::flock(file.get(), LOCK_EX) != 0) return false;
-  const std::int64_t before = stamp_of(root, volume);
-  if (before == 0 && ::fsync(open_entry(root, volume, O_DIRECTORY).get()) != 0) return false;
-  const bool is_written =
-      before >= moment || ::pwrite(file.get(), text.data(), text.size(), 0) == std::ssize(text);
-  return is_written && ::fdatasync(file.get()) == 0;
+/// It overwrites the file's first line in place, which needs no free space on ext4 and XFS.
+void set_stamp(int root, const std::string& volume, const std::string& standby,
+               std::int64_t moment) {
+  const std::string name = own_file_prefix + (standby.empty() ? "stamp" : "stamp-" + standby);
+  const std::string text = mark_of(root, volume) + " " + std::to_string(moment) + "\n";
+  const std::string what = "writing " + volume + "/" + name;
+  const OwnedDescriptor folder = open_entry(root, volume, O_DIRECTORY);
+  const OwnedDescriptor file = open_entry(folder.get(), name, O_WRONLY | O_CREAT);
+  // An empty file may be left from an attempt that did not get this far.
+  if (status_of(file.get()).st_size == 0) checked(::fsync(folder.get()), what);
+  if (checked(::pwrite(file.get(), text.data(), text.size(), 0), what) != std::ssize(text))
+    throw std::system_error(ENOSPC, std::generic_category(), what);
+  checked(::fdatasync(file.get()), what);
 }
 
 bool is_empty_folder(int root, const std::string& path) {

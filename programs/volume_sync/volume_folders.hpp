@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "programs/volume_sync/files.hpp"
@@ -15,11 +16,13 @@ std::string mark_of(int root, const std::string& volume);
 /// An empty mark removes it.
 void set_mark(int root, const std::string& volume, const std::string& mark);
 
-/// A stamp is another such file. It has the moment of the last round that was sent from the volume,
-/// and so goes back in time with the data. Returns 0 when there is none.
-std::int64_t stamp_of(int root, const std::string& volume);
-/// Keeps a later stamp. Returns false when it cannot be written, as on a full disk.
-bool raise_stamp(int root, const std::string& volume, std::int64_t moment);
+/// Stamps are more such files. Each has the moment of the last round that was sent to one standby,
+/// and so goes back in time with the data. Returns them by name: "stamp-STANDBY", or "stamp" for
+/// the one that applies to all standbys. Those that were written under another mark are left out.
+std::map<std::string, std::int64_t> stamps_of(int root, const std::string& volume);
+/// `standby` is empty for the stamp that applies to all.
+void set_stamp(int root, const std::string& volume, const std::string& standby,
+               std::int64_t moment);
 
 /// A folder that is missing is empty, too.
 bool is_empty_folder(int root, const std::string& path);

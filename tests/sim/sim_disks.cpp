@@ -74,17 +74,24 @@ class SimDisks::SimTool final : public agent::VolumeTool {
     return {{{name, std::move(value)}}, ""};
   }
 
+  agent::ToolAnswer mark_of(const std::string& volume) {
+    agent::ToolAnswer answer = saying("mark", disk().marks[volume]);
+    for (const auto& [name, stamp] : disk().stamps[volume]) {
+      if (stamp.first == disk().marks[volume]) answer.values[name] = stamp.second;
+    }
+    return answer;
+  }
+
   Answer obey(const std::string& order) {
     Words words;
     for (const std::string_view word : split_at(order, " ")) words.emplace_back(word);
     if (order.starts_with("copy-")) return obey_on_copy(words);
     auto& [folders, marks, stamps, copies] = disk();
-    if (words[0] == "mark-of")
-      return agent::ToolAnswer{
-          {{"mark", marks[words[1]]}, {"stamp", std::to_string(stamps[words[1]])}}, ""};
+    if (words[0] == "mark-of") return mark_of(words[1]);
+    if (words[0] == "stamp") stamps[words[1]]["stamp"] = {marks[words[1]], words[2]};
     if (words[0] == "send-stamp") {
-      stamps[volume_] = std::max(stamps[volume_], digits_of(words[1]));
-      return saying("is_stamped", "1");
+      if (marks[volume_] != mark_) return std::nullopt;
+      stamps[volume_]["stamp-" + words[1]] = {mark_, words[2]};
     }
     if (words[0] == "is-empty") return saying("is_empty", folders[words[1]].empty() ? "1" : "0");
     if (words[0] == "mark") marks[words[1]] = words.size() > 2 ? words[2] : "";

@@ -24,7 +24,8 @@ struct SimCopy {
 struct SimDisk {
   std::map<std::string, Writes> folders;  ///< By their paths below the folder of volumes.
   std::map<std::string, std::string> marks;
-  std::map<std::string, std::int64_t> stamps;
+  /// By volume and by name: the mark under which it was written, and the moment.
+  std::map<std::string, std::map<std::string, std::pair<std::string, std::string>>> stamps;
   std::map<std::string, SimCopy> copies;  ///< By the path of each one's folder.
 };
 

@@ -12,8 +12,8 @@ namespace {
 
 class VolumeAccidents : StandbySimulation {
  public:
-  explicit VolumeAccidents(std::uint64_t seed)
-      : StandbySimulation(seed, true, 1, std::array{2, 3, 2, 3, 5}[seed % 5]) {}
+  VolumeAccidents(std::uint64_t seed, int hosts, int standbys)
+      : StandbySimulation(seed, true, standbys, hosts), standbys_(standbys) {}
 
   /// Returns what went wrong.
   std::set<std::string> run(int accidents) {
@@ -23,9 +23,12 @@ class VolumeAccidents : StandbySimulation {
       if (!snapshots_.contains(hit.hostname()) || world.random.chance(0.5))
         snapshots_[hit.hostname()] = snapshot_of(hit);
       run_for(world.random.between(0s, 12s));
-      damage(hit);
+      const bool is_live = writers().contains(hit.hostname()) && world.random.chance(0.15);
+      if (is_live) roll_back(hit, snapshots_[hit.hostname()]);
+      if (!is_live) damage(hit);
       const Writes surviving = writes_on_disks();
-      stay_away(hit);
+      if (is_live) run_for(10s);
+      if (!is_live) stay_away(hit);
       recover_with_newest_of(surviving);
     }
     return checker.complaints;
@@ -34,7 +37,7 @@ class VolumeAccidents : StandbySimulation {
   /// The standby is filled anew while the primary's clock is behind the time of its snapshot.
   std::set<std::string> restore_after_clock_was_set_back() {
     SimHost& host = world.host(primary);
-    SimHost& standby = world.host(find_text(row()["standbys"][0], "host"));
+    SimHost& standby = standby_host(0);
     const Snapshot snapshot = snapshot_of(host);
     power_off(host);
     power_off(standby);
@@ -46,11 +49,94 @@ class VolumeAccidents : StandbySimulation {
 
     power_off(host);
     host.state.entries = snapshot.state;
-    restore_docker(host, snapshot);
-    const Writes surviving = writes_on_disks();
+    return boot_from(host, snapshot);
+  }
+
+  std::set<std::string> lose_state_and_restore_from_before_the_first_round() {
+    SimHost& host = world.host(primary);
+    Snapshot snapshot = snapshot_of(host);
+    snapshot.files.stamps.clear();
+    run_for(12s);
+    power_off(host);
+    host.state.entries.clear();
+    return boot_from(host, snapshot);
+  }
+
+  /// The restored volume goes on with an emptied standby, and then its agent loses its state.
+  std::set<std::string> restore_while_the_newer_standby_is_away() {
+    SimHost& host = world.host(primary);
+    const Writes surviving = restore_and_boot_with(standby_host(0));
+    power_off(host);
+    host.state.entries.clear();
     heal();
-    run_for(5s);
+    run_for(20s);
+    check_newest_is_on_a_disk(surviving);
+    return checker.complaints;
+  }
+
+  std::set<std::string> hand_over_while_the_newer_standby_is_away() {
+    SimHost &host = world.host(primary), &emptied = standby_host(0);
+    const Writes surviving = restore_and_boot_with(emptied);
+    world.ask(host, {{"action", "failover"}, {"name", "rows"}, {"to", emptied.hostname()}});
+    run_for(10s);
+    if (primary != emptied.hostname()) return {"it was not handed over"};
+    heal();
+    run_for(20s);
     recover_with_newest_of(surviving);
+    return checker.complaints;
+  }
+
+  /// With `is_standby_away`, the herd replaces the standby before it returns.
+  std::set<std::string> roll_back_while_running(bool is_standby_away) {
+    SimHost& host = world.host(primary);
+    const Snapshot snapshot = snapshot_of(host);
+    run_for(12s);
+    if (is_standby_away) power_off(standby_host(0));
+    roll_back(host, snapshot);
+    const Writes surviving = writes_on_disks();
+    run_for(60s);
+    heal();
+    run_for(20s);
+    recover_with_newest_of(surviving);
+    return checker.complaints;
+  }
+
+  /// The host's clock was ahead when it was the primary for the first time.
+  std::set<std::string> restore_after_a_failback() {
+    SimHost& host = world.host(primary);
+    for (const std::chrono::hours offset : {24h, 0h}) {
+      power_off(host);
+      host.clock_offset = offset;
+      heal();
+      run_for(20s);
+    }
+    for (int failovers = 0; failovers < 2; ++failovers) {
+      world.ask(host, {{"action", "failover"}, {"name", "rows"}});
+      run_for(30s);
+    }
+    if (primary != host.hostname()) return {"it has not failed back"};
+    const Snapshot snapshot = snapshot_of(host);
+    run_for(12s);
+    power_off(host);
+    return boot_from(host, snapshot);
+  }
+
+  /// An earlier release has sent rounds without stamps, so the record does not vouch for them.
+  std::set<std::string> upgrade_with_stale_stamps() {
+    SimHost& host = world.host(primary);
+    const Snapshot snapshot = snapshot_of(host);
+    run_for(12s);
+    for (const auto& each : world.hosts) {
+      power_off(*each);
+      for (auto& [name, text] : each->state.entries) {
+        if (const auto at = text.find("stamped_renewals"); at != std::string::npos) text[at] = '_';
+      }
+    }
+    disks.of[host.hostname()].stamps = snapshot.files.stamps;
+    host.clock_offset = -24h;
+    heal();
+    run_for(30s);
+    if (!has_recovered(row())) return {row().dump()};
     return checker.complaints;
   }
 
@@ -70,19 +156,59 @@ class VolumeAccidents : StandbySimulation {
     disks.of[hit.hostname()] = snapshot.files;
   }
 
+  SimHost& standby_host(std::size_t index) {
+    return world.host(find_text(row()["standbys"][index], "host"));
+  }
+
+  /// As `zfs rollback` does, under the running daemon and agent.
+  void roll_back(const SimHost& hit, const Snapshot& snapshot) {
+    world.trace("rollback at " + hit.hostname());
+    // A volume from another epoch would make the database run on whatever it has.
+    if (snapshot.files.marks == disks.of[hit.hostname()].marks)
+      disks.of[hit.hostname()] = snapshot.files;
+  }
+
+  /// Restores the primary and empties that standby, while all other hosts stay off. Returns the
+  /// writes that survive this.
+  Writes restore_and_boot_with(SimHost& emptied) {
+    SimHost& host = world.host(primary);
+    const Snapshot snapshot = snapshot_of(host);
+    run_for(12s);
+    for (const auto& each : world.hosts) power_off(*each);
+    restore_docker(host, snapshot);
+    restore_docker(emptied, Snapshot());
+    Writes surviving = writes_on_disks();
+    host.start_agent();
+    emptied.start_agent();
+    run_for(40s);
+    return surviving;
+  }
+
+  std::set<std::string> boot_from(const SimHost& host, const Snapshot& snapshot) {
+    restore_docker(host, snapshot);
+    const Writes surviving = writes_on_disks();
+    heal();
+    run_for(5s);
+    recover_with_newest_of(surviving);
+    return checker.complaints;
+  }
+
+  enum class Damage { none, restored, erased };
+
   /// The agent's state and Docker's data may be on separate disks.
   void damage(SimHost& hit) {
-    const bool is_erased = world.random.chance(0.4), hits_state = world.random.chance(0.6),
-               hits_docker = world.random.chance(0.7);
-    const Snapshot snapshot = is_erased ? Snapshot() : snapshots_[hit.hostname()];
-    world.trace(fmt::format("accident at {}: erased={} state={} docker={}", hit.hostname(),
-                            is_erased, hits_state, hits_docker));
+    const auto of_state = static_cast<Damage>(world.random.between(0, 2)),
+               of_docker = static_cast<Damage>(world.random.between(0, 2));
+    world.trace(fmt::format("accident at {}: state={} docker={}", hit.hostname(),
+                            static_cast<int>(of_state), static_cast<int>(of_docker)));
+    const Snapshot& snapshot = snapshots_[hit.hostname()];
     power_off(hit);
     hit.clock_offset = 24h * world.random.between(-1, 1);
-    if (hits_state) hit.state.entries = snapshot.state;
-    if (!hits_docker) return;
-    restore_docker(hit, snapshot);
-    if (!is_erased) return;
+    if (of_state == Damage::restored) hit.state.entries = snapshot.state;
+    if (of_state == Damage::erased) hit.state.entries.clear();
+    if (of_docker == Damage::restored) restore_docker(hit, snapshot);
+    if (of_docker != Damage::erased) return;
+    restore_docker(hit, Snapshot());
     for (const auto& [id, each] : std::map(hit.daemon().containers())) hit.daemon().remove(id, {});
   }
 
@@ -122,17 +248,24 @@ class VolumeAccidents : StandbySimulation {
   }
 
   void recover_with_newest_of(const Writes& surviving) {
-    if (recover() && !writes_on_disks().contains(*surviving.rbegin()))
+    if (recover()) check_newest_is_on_a_disk(surviving);
+  }
+
+  void check_newest_is_on_a_disk(const Writes& surviving) {
+    if (!writes_on_disks().contains(*surviving.rbegin()))
       checker.complaints.insert("the newest surviving write is on no disk");
   }
 
   bool has_recovered(json volume) {
     const auto writing = writers();
-    if (writing.size() != 1 || !volume["former"].empty() || volume["standbys"].size() != 1)
+    if (writing.size() != 1 || !volume["former"].empty() ||
+        std::ssize(volume["standbys"]) != standbys_)
       return false;
     if (!disks.of[writing.begin()->first].folders["rows/_data"].contains(1))
       checker.complaints.insert("the database runs on an empty volume");
-    return volume["standbys"][0]["state"] == "current" && volume["standbys"][0]["age"] < 4;
+    return std::ranges::all_of(volume["standbys"], [](const json& standby) {
+      return standby["state"] == "current" && standby["age"] < 4;
+    });
   }
 
   Writes writes_on_disks() const {
@@ -143,16 +276,51 @@ class VolumeAccidents : StandbySimulation {
     return found;
   }
 
+  int standbys_;
   std::map<std::string, Snapshot> snapshots_;
 };
 
 TEST(VolumeAccidents, lose_no_surviving_data_for_many_seeds) {
-  for (const std::uint64_t seed : seeds_to_run(1, 0))
-    EXPECT_THAT(VolumeAccidents(seed).run(3), testing::IsEmpty()) << "seed " << seed;
+  for (const std::uint64_t seed : seeds_to_run(1, 0)) {
+    const int hosts = std::array{2, 3, 2, 3, 5}[seed % 5], standbys = seed % 5 == 3 ? 2 : 1;
+    EXPECT_THAT(VolumeAccidents(seed, hosts, standbys).run(3), testing::IsEmpty())
+        << "seed " << seed;
+  }
 }
 
 TEST(VolumeAccidents, a_restored_snapshot_is_noticed_after_the_clock_was_set_back) {
-  EXPECT_THAT(VolumeAccidents(1).restore_after_clock_was_set_back(), testing::IsEmpty());
+  EXPECT_THAT(VolumeAccidents(1, 3, 1).restore_after_clock_was_set_back(), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_snapshot_from_before_the_first_round_is_noticed_without_any_state) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 1).lose_state_and_restore_from_before_the_first_round(),
+              testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, rounds_to_one_standby_do_not_hide_that_another_is_newer) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 2).restore_while_the_newer_standby_is_away(),
+              testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_handover_does_not_hide_that_an_absent_standby_is_newer) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 2).hand_over_while_the_newer_standby_is_away(),
+              testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_rollback_under_a_running_agent_is_noticed) {
+  EXPECT_THAT(VolumeAccidents(1, 2, 1).roll_back_while_running(false), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_rollback_is_noticed_while_the_standby_is_away) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 1).roll_back_while_running(true), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, stamps_from_before_a_failover_do_not_hide_a_restored_snapshot) {
+  EXPECT_THAT(VolumeAccidents(1, 2, 1).restore_after_a_failback(), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, rounds_that_an_earlier_release_has_sent_raise_no_alarm) {
+  EXPECT_THAT(VolumeAccidents(1, 2, 1).upgrade_with_stale_stamps(), testing::IsEmpty());
 }
 
 TEST(Standby, a_host_that_has_lost_its_records_and_boots_alone_does_not_undo_a_failover) {

@@ -39,10 +39,9 @@ void CopySession::close() {
   }
 }
 
-asio::awaitable<Result<std::optional<RoundFigures>>> CopySession::open(Herd& herd,
-                                                                       VolumeTools& tools,
-                                                                       HostDaemon standby,
-                                                                       GroupVersion group) {
+asio::awaitable<Result<std::optional<TimePoint>>> CopySession::open(Herd& herd, VolumeTools& tools,
+                                                                    HostDaemon standby,
+                                                                    GroupVersion group) {
   const auto users = co_await tools.user_range();
   if (!users) co_return users.error();
   json question = reference_to(*group);
@@ -62,16 +61,12 @@ asio::awaitable<Result<std::optional<RoundFigures>>> CopySession::open(Herd& her
   std::uint64_t bytes = 0;
   const auto state = co_await receiver_->pipe("copy-inventory", *sender_, "send-inventory", bytes);
   if (!state) co_return state.error();
-  std::optional<RoundFigures> copy;
-  if (state->number("moment") != 0) {
-    const std::chrono::milliseconds age(state->number("now") - state->number("taken"));
-    copy = {herd.clock.now() - age,
-            state->number("moment"),
-            state->number("size"),
-            {},
-            state->number("epoch")};
-  }
-  co_return copy;
+  if (state->number("moment") == 0) co_return std::optional<TimePoint>();
+  contents_.moment = {state->number("epoch"), state->number("moment")};
+  const std::string volumes = state->text("volumes");
+  for (const std::string_view name : split_at(volumes, ",")) contents_.volumes.emplace(name);
+  const std::chrono::milliseconds age(state->number("now") - state->number("taken"));
+  co_return std::optional<TimePoint>(herd.clock.now() - age);
 }
 
 asio::awaitable<Result<ToolAnswer>> CopySession::pass(std::string order, std::uint64_t& bytes) {
@@ -127,17 +122,17 @@ asio::awaitable<Result<RoundFigures>> CopySession::send(const RoundContext& cont
   }
 }
 
-asio::awaitable<Result<bool>> CopySession::stamp(std::int64_t moment) {
-  const auto answer = co_await sender_->ask(fmt::format("send-stamp {}", moment));
-  if (!answer) co_return answer.error();
-  co_return answer->number("is_stamped") != 0;
+asio::awaitable<Result<void>> CopySession::stamp(const std::string& standby, std::int64_t moment) {
+  return sender_->tell(fmt::format("send-stamp {} {}", standby, moment));
 }
 
-asio::awaitable<Result<void>> CopySession::commit(const KnownGroup& group, RoundFigures round,
+asio::awaitable<Result<void>> CopySession::commit(GroupVersion group, RoundFigures round,
                                                   TimePoint now) {
-  return receiver_->tell(fmt::format("copy-commit {} {} {} {} {}", group.epoch, round.moment,
-                                     milliseconds_until(round.taken, now).count(), round.size,
-                                     volumes_text(group, ",")));
+  auto done = co_await receiver_->tell(fmt::format(
+      "copy-commit {} {} {} {} {}", group->epoch, round.moment,
+      milliseconds_until(round.taken, now).count(), round.size, volumes_text(*group, ",")));
+  if (done) contents_ = {{group->epoch, round.moment}, volume_names(*group)};
+  co_return done;
 }
 
 }  // namespace dockherd::agent

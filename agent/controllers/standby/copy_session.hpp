@@ -3,6 +3,7 @@
 
 #include <functional>
 #include "agent/controllers/standby/mounted_volumes.hpp"
+#include "agent/controllers/standby/volume_stamps.hpp"
 #include "agent/controllers/standby/volume_tools.hpp"
 #include "agent/runtime/volume_book.hpp"
 #include "base/keyed_mutex.hpp"
@@ -14,7 +15,6 @@ struct RoundFigures {
   std::int64_t moment = 0;  ///< See CopyMoment.
   std::int64_t size = 0;
   std::chrono::microseconds frozen{};
-  std::int64_t epoch = 0;  ///< Only open() tells it.
 };
 
 /// What a round needs of the primary.
@@ -28,16 +28,18 @@ struct RoundContext {
 /// Lifecycle: open() once, then send() and commit() in turn. It is of no use after a failure.
 class CopySession {
  public:
-  /// Returns how old the standby's copy is, and its moment; nothing when it has no whole one.
-  asio::awaitable<Result<std::optional<RoundFigures>>> open(Herd& herd, VolumeTools& tools,
-                                                            HostDaemon standby, GroupVersion group);
+  /// Returns when the standby's copy was taken, or nothing if it has no complete copy.
+  asio::awaitable<Result<std::optional<TimePoint>>> open(Herd& herd, VolumeTools& tools,
+                                                         HostDaemon standby, GroupVersion group);
   /// Sends all changes up to one moment. `bytes` grows meanwhile.
   asio::awaitable<Result<RoundFigures>> send(const RoundContext& context, GroupVersion group,
                                              std::uint64_t& bytes);
-  /// Writes the moment beside the volumes; see RoundsNote::stamps. Returns whether that worked.
-  asio::awaitable<Result<bool>> stamp(std::int64_t moment);
-  asio::awaitable<Result<void>> commit(const KnownGroup& group, RoundFigures round, TimePoint now);
+  /// Writes the round's moment beside the volumes; see volume_stamps.hpp.
+  asio::awaitable<Result<void>> stamp(const std::string& standby, std::int64_t moment);
+  asio::awaitable<Result<void>> commit(GroupVersion group, RoundFigures round, TimePoint now);
 
+  const CopyContents& contents() const { return contents_; }
+  VolumeTool& sender() const { return *sender_; }
   /// Whether its sender has failed while the containers may have been frozen.
   bool may_have_frozen() const { return is_freezing_; }
   void close();
@@ -47,6 +49,7 @@ class CopySession {
   asio::awaitable<Result<bool>> send_while_running(std::uint64_t& bytes, RoundFigures& round);
 
   Tool sender_, receiver_;
+  CopyContents contents_;
   bool is_freezing_ = false, is_closed_ = false;
 };
 

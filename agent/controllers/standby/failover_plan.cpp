@@ -102,6 +102,11 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
   return choice;
 }
 
+void pass_over(VolumeGroup& group, const std::set<std::string>& standbys, std::int64_t now) {
+  for (const std::string& host : standbys) add_former(group, {host, now, {}, {}, false, true});
+  std::erase_if(group.standbys, [&](const auto& each) { return standbys.contains(each.host); });
+}
+
 void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now) {
   // Until now one could have dropped its data, trusting in the primary that is lost.
   // It may have begun to turn that into a copy.

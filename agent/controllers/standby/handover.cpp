@@ -138,7 +138,10 @@ asio::awaitable<Result<void>> Handover::finish_move(const MoveRecord& record) {
     if (!guard_.is_loaded() || guard_.awaits_record_of(volume))
       co_return Error(errc::not_sent, "the record of the volume " + volume + " is not known yet");
   }
-  const VolumeBook::Edit edit = [&record](VolumeGroup& next) {
+  const VolumeBook::Edit edit = [this, &record](VolumeGroup& next) {
+    std::set<std::string> unseen = guard_.unseen_standbys(next);
+    unseen.erase(record.to);
+    pass_over(next, unseen, wall_seconds(herd_));
     next.give_to(record.to);
     return Result<void>();
   };
@@ -180,7 +183,7 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const VolumeBook::Edit edit = [&](VolumeGroup& next) -> Result<void> {
     if (volume_names(next) != volume_names(*group) || !next.standby_on(to))
       return Error(errc::declined, "its containers have other volumes now");
-    fail_over(next, {to}, true, since);
+    fail_over(next, {to, {}, false, guard_.unseen_standbys(next)}, true, since);
     return {};
   };
   if (!done) co_return done;

@@ -30,7 +30,6 @@ PrimaryGuard::PrimaryGuard(Herd& herd, Store& store, LocalStore& local, VolumeBo
                            MountedVolumes& mounted, VolumeTools& tools, Fence& fence,
                            ControlLoop& loop)
     : freezing(herd.tasks.executor()),
-      sent_rounds(local),
       herd_(herd),
       store_(store),
       book_(book),
@@ -58,7 +57,6 @@ void PrimaryGuard::start() {
 }
 
 asio::awaitable<void> PrimaryGuard::load() {
-  co_await sent_rounds.load();
   const auto entries = co_await local_.load(stored_primary_notes);
   for (const LocalEntry& stored : *entries) {
     const auto note = struct_from<PrimaryNote>(json_or_null(stored.text), stored.name);
@@ -88,7 +86,7 @@ bool PrimaryGuard::is_removable(const Guarded& guarded, const KnownGroup& group,
     return false;
   return std::ranges::all_of(group.standbys, [&](const StandbyHost& standby) {
     return !standby.is_whole ||
-           (guarded.intact.contains(volume) && guarded.compared.contains(standby.host));
+           (guarded.intact.contains(volume) && guarded.copies.contains(standby.host));
   });
 }
 
@@ -257,7 +255,9 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
       std::ranges::any_of(mounted_.of(guarded.note.volumes), &Mounter::runs))
     loop_.begin("stop/" + id, stop_all(entry, std::nullopt));
   guarded.note.hosts = group->record->hosts;
+  if (group->is_promoting) guarded.promoted = group->epoch;
   if (!group->standby_on(guarded.newer_on)) guarded.newer_on.clear();
+  std::erase_if(guarded.copies, [&](const auto& each) { return !group->standby_on(each.first); });
   if (guarded.is_in_doubt && guarded.suspension.expired() && loop_.is_free("primary/" + id)) {
     guarded.is_in_doubt = false;
     guarded.confirmed = 0;
@@ -276,7 +276,7 @@ void PrimaryGuard::tend(const Entry& entry, const GroupVersion& group) {
     return !each.second.is_marked && !guarded.lost.contains(each.first);
   });
   const bool needs_check = guarded.checked != group->epoch || guarded.needs_check || has_unmarked ||
-                           (!guarded.lost.empty() && !group->guards);
+                           !group->is_stamped() || (!guarded.lost.empty() && !group->guards);
   if (is_up && needs_check && is_confirmed(*group) && !group->is_promoting)
     loop_.begin("check/" + id, check(entry, group), std::chrono::seconds(1));
   if (is_up && (group->guards || !guarded.stored_as.empty()) && guarded.note != guarded.stored)
@@ -300,20 +300,32 @@ std::string PrimaryGuard::why_unconfirmed(const Guarded& guarded) const {
          absent.front();
 }
 
-Result<void> PrimaryGuard::compare_with_copy(const KnownGroup& group, const std::string& standby,
-                                             CopyMoment copy) {
-  if (find(group) != nullptr) guarded_.at(group.id)->compared.insert(standby);
-  const RoundsNote* const sent = sent_rounds.find(group);
-  if (sent == nullptr || !sent->is_older_than(standby, copy)) {
-    // The current disk has been put back.
-    if (find(group) != nullptr && find(group)->newer_on == standby && copy != CopyMoment())
-      guarded_.at(group.id)->newer_on.clear();
-    return {};
+void PrimaryGuard::note_copy(const KnownGroup& group, const std::string& standby,
+                             CopyContents copy) {
+  if (find(group) == nullptr) return;
+  Guarded& guarded = *guarded_.at(group.id);
+  guarded.latest_moment = std::max(guarded.latest_moment, copy.moment.second);
+  guarded.copies[standby] = std::move(copy);
+}
+
+std::set<std::string> PrimaryGuard::unseen_standbys(const VolumeGroup& group) const {
+  std::set<std::string> hosts;
+  for (const StandbyHost& standby : group.standbys) {
+    if (standby.is_whole && (find(group) == nullptr || !find(group)->copies.contains(standby.host)))
+      hosts.insert(standby.host);
   }
+  return hosts;
+}
+
+std::int64_t PrimaryGuard::latest_moment(const VolumeGroup& group) const {
+  return find(group) == nullptr ? 0 : find(group)->latest_moment;
+}
+
+void PrimaryGuard::set_newer_on(Guarded& guarded, const KnownGroup& group,
+                                const std::string& standby) {
+  if (std::exchange(guarded.newer_on, standby) == standby || standby.empty()) return;
   herd_.log->error("a volume is older than its standby name={} standby={}", group.names(), standby);
-  if (find(group) != nullptr) guarded_.at(group.id)->newer_on = standby;
   controller_.wake();
-  return Error(errc::declined, "its copy is newer than the volume");
 }
 
 std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
@@ -370,7 +382,7 @@ std::string PrimaryGuard::why_not_ready(const KnownGroup& group) const {
   if (const auto obstacle = obstacle_of(guarded, group)) return obstacle->why;
   const bool are_marked =
       std::ranges::all_of(group.volumes, [](const auto& each) { return each.second.is_marked; });
-  return are_marked && !group.volumes.empty() && !guarded.needs_thaw
+  return are_marked && group.is_stamped() && !group.volumes.empty() && !guarded.needs_thaw
              ? ""
              : "the volume " + group.names() + " is being checked";
 }
@@ -406,7 +418,6 @@ void PrimaryGuard::doubt(const KnownGroup& group) {
 }
 
 void PrimaryGuard::doubt_volumes(const KnownGroup& group) {
-  herd_.tasks.spawn("stamps", sent_rounds.forget_stamps(group.id));
   if (find(group) != nullptr) guarded_.at(group.id)->forget_check();
 }
 

@@ -11,7 +11,7 @@
 #include "agent/controllers/standby/fence.hpp"
 #include "agent/controllers/standby/lease.hpp"
 #include "agent/controllers/standby/mounted_volumes.hpp"
-#include "agent/controllers/standby/sent_rounds.hpp"
+#include "agent/controllers/standby/volume_stamps.hpp"
 #include "agent/controllers/standby/volume_tools.hpp"
 #include "agent/runtime/own_containers.hpp"
 #include "agent/runtime/volume_book.hpp"
@@ -68,34 +68,38 @@ class PrimaryGuard {
   void doubt(const KnownGroup& group);
   /// After a round has failed: the containers may still be frozen, or a volume gone.
   void check_again(const KnownGroup& group);
-  /// Fails when the standby has newer data than this host. The volumes then count as lost.
-  Result<void> compare_with_copy(const KnownGroup& group, const std::string& standby,
-                                 CopyMoment copy);
+  /// Records what a standby has.
+  void note_copy(const KnownGroup& group, const std::string& standby, CopyContents copy);
+  /// Fails when a standby has newer data than this host. The volumes then count as lost.
+  asio::awaitable<Result<void>> compare_with_copies(GroupVersion group, VolumeTool& tool);
+  /// Those whose copies this agent has not compared with the volumes, and which may be newer.
+  std::set<std::string> unseen_standbys(const VolumeGroup& group) const;
+  /// The latest moment of any stamp or copy that this agent has seen.
+  std::int64_t latest_moment(const VolumeGroup& group) const;
 
   /// Two freezes of one group must not overlap. By its key.
   KeyedMutex freezing;
-  SentRounds sent_rounds;
 
  private:
   struct Guarded {
     PrimaryNote note, stored;
     std::string stored_as;
     Lease lease;
-    std::int64_t confirmed = 0, checked = 0;  // Epochs.
+    std::int64_t confirmed = 0, checked = 0, promoted = 0;  // Epochs.
     TimePoint renewed{};
     std::optional<TimePoint> hosts_there_since;
     bool is_in_doubt = false, needs_thaw = false, needs_check = false;
     std::set<std::string> lost, removed;  // Volumes; the second on a user's order.
     std::set<std::string> intact;  // Volumes that had their mark, and have not been removed since.
-    std::set<std::string> compared;  // Standbys whose copies were compared with these volumes.
-    std::string newer_on;            // A standby whose copy is newer than the volumes.
-    std::int64_t removals = 0;       // Counts the daemon's events and users' orders.
+    KnownCopies copies;
+    std::int64_t latest_moment = 0;
+    std::string newer_on;       // A standby whose copy is newer than the volumes.
+    std::int64_t removals = 0;  // Counts the daemon's events and users' orders.
     std::weak_ptr<std::string> suspension;
 
     void forget_check() {
       checked = 0;
       intact.clear();
-      compared.clear();
     }
   };
   using Entry = std::shared_ptr<Guarded>;
@@ -121,7 +125,14 @@ class PrimaryGuard {
   asio::awaitable<Result<void>> drop(Entry entry);
   asio::awaitable<Result<void>> renew(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> thaw(Entry entry);
-  asio::awaitable<Result<void>> compare_with_standbys(GroupVersion group, VolumeTool& tool);
+  asio::awaitable<void> ask_for_copies(GroupVersion group);
+  asio::awaitable<Result<GroupStamps>> read_stamps(Entry entry, GroupVersion group,
+                                                   VolumeTool& tool);
+  asio::awaitable<Result<void>> compare_with_standbys(Entry entry, GroupVersion group,
+                                                      VolumeTool& tool);
+  void set_newer_on(Guarded& guarded, const KnownGroup& group, const std::string& standby);
+  asio::awaitable<Result<void>> begin_stamps(Entry entry, std::set<std::string> volumes,
+                                             VolumeTool& tool);
   bool can_do_without(const KnownGroup& group, const std::set<std::string>& volumes) const;
   asio::awaitable<Result<void>> check(Entry entry, GroupVersion group);
   asio::awaitable<Result<void>> stop_all(Entry entry, std::optional<std::chrono::seconds> grace);

@@ -19,15 +19,6 @@ asio::awaitable<void> stop_mounter(HostDaemon own, std::string id, std::string c
   if (!stopped && stopped.error().docker_status != 404) *outcome = stopped;
 }
 
-/// A volume that has never been sent has the stamp 0, which does not count.
-std::optional<std::int64_t> oldest_stamp(const RoundsNote::Stamps& stamps) {
-  std::optional<std::int64_t> oldest;
-  for (const auto& [volume, stamp] : stamps) {
-    if (stamp != 0) oldest = std::min(stamp, oldest.value_or(stamp));
-  }
-  return oldest;
-}
-
 }  // namespace
 
 asio::awaitable<Result<void>> PrimaryGuard::store_note(Entry entry) {
@@ -52,7 +43,6 @@ asio::awaitable<Result<void>> PrimaryGuard::drop(Entry entry) {
     if (auto removed = co_await local_.remove(stored_primary_notes, entry->stored_as); !removed)
       co_return removed;
   }
-  co_await sent_rounds.forget(entry->note.id);
   entry->stored = entry->note;
   guarded_.erase(entry->note.id);
   co_return Result<void>();
@@ -62,7 +52,10 @@ asio::awaitable<Result<void>> PrimaryGuard::renew(Entry entry, GroupVersion grou
   const auto lease = std::chrono::duration_cast<std::chrono::seconds>(lease_wanted(*group));
   PrimaryNote& note = entry->note;
   if (lease.count() > 0) note.failover_after = lease.count();
-  if (std::exchange(note.epoch, group->epoch) != group->epoch) entry->forget_check();
+  if (std::exchange(note.epoch, group->epoch) != group->epoch) {
+    entry->forget_check();
+    entry->copies.clear();
+  }
   if (group->guards && herd_.own_status().daemon_up) {
     if (!entry->stored_as.empty()) {
       const bool was_pruned = co_await local_.was_pruned(stored_primary_notes, entry->stored_as);
@@ -73,6 +66,7 @@ asio::awaitable<Result<void>> PrimaryGuard::renew(Entry entry, GroupVersion grou
   const TimePoint began = herd_.clock.now();
   entry->lease.attempt(began, lease);
   const VolumeBook::Edit edit = [lease](VolumeGroup& now) {
+    if (now.is_stamped()) ++now.stamped_renewals;
     ++now.renewals;
     now.failover_after = lease.count();
     return Result<void>();
@@ -99,30 +93,8 @@ asio::awaitable<Result<void>> PrimaryGuard::thaw(Entry entry) {
   co_return done;
 }
 
-/// A standby that does not answer now is compared before it gets its next round.
-asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion group,
-                                                                  VolumeTool& tool) {
-  RoundsNote::Stamps noted;
-  if (const RoundsNote* const sent = sent_rounds.find(*group)) noted = sent->stamps;
-  RoundsNote::Stamps found;
-  for (const std::string& name : volume_names(*group)) {
-    const auto answer = co_await tool.ask("mark-of " + name);
-    if (!answer) co_return answer.error();
-    if (answer->text("mark") == group->mark(group->epoch)) found[name] = answer->number("stamp");
-  }
-  if (sent_rounds.find(*group) == nullptr) {
-    // If the agent has lost its state, only the stamps tell how old the volumes are. Without
-    // stamps the note starts now, because a snapshot may be taken long before the first round ends.
-    const std::optional<std::int64_t> stamp = oldest_stamp(found);
-    const CopyMoment start(group->epoch, stamp.value_or((wall_seconds(herd_) + 1) * 1'000));
-    std::set<std::string> oldest;  // The note follows them if the current disk is put back.
-    for (const auto& [name, moment] : found) {
-      if (moment == stamp) oldest.insert(name);
-    }
-    co_await sent_rounds.note(group->id, group->primary, start, oldest);
-    if (!stamp) co_return Result<void>();
-  }
-  sent_rounds.correct(*group, noted, found);
+/// A standby that does not answer now is asked again before its next round.
+asio::awaitable<void> PrimaryGuard::ask_for_copies(GroupVersion group) {
   std::set<std::string> hosts;
   for (const StandbyHost& standby : group->standbys) hosts.insert(standby.host);
   json question = reference_to(*group);
@@ -131,7 +103,71 @@ asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(GroupVersion g
       co_await ask_hosts(herd_, hosts, volume_step, std::move(question), copy_report_timeout);
   for (const auto& [host, answer] : answers) {
     if (const auto copy = struct_from<CopyReport>(answer ? *answer : json(), "a copy"))
-      compare_with_copy(*group, host, copy->moment);
+      note_copy(*group, host, {copy->moment, copy->volumes});
+  }
+}
+
+/// Leaves out volumes that lack their mark, or have only just joined the group.
+asio::awaitable<Result<GroupStamps>> PrimaryGuard::read_stamps(Entry entry, GroupVersion group,
+                                                               VolumeTool& tool) {
+  GroupStamps stamps;
+  for (const auto& [name, volume] : group->volumes) {
+    const auto answer = co_await tool.ask("mark-of " + name);
+    if (!answer) co_return answer.error();
+    if (!volume.is_marked || answer->text("mark") != group->mark(group->epoch)) continue;
+    stamps[name] = VolumeStamps::from_answer(answer->values);
+    entry->latest_moment = std::max(entry->latest_moment, stamps[name].latest());
+  }
+  co_return stamps;
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::compare_with_copies(GroupVersion group,
+                                                                VolumeTool& tool) {
+  if (!guarded_.contains(group->id)) co_return Error(errc::declined, why_not_ready(*group));
+  const Entry entry = guarded_.at(group->id);
+  const KnownCopies copies = entry->copies;
+  const auto stamps = co_await read_stamps(entry, group, tool);
+  if (!stamps) co_return stamps.error();
+  // A restore removes the marks on purpose, and suspends the group for that.
+  if (stamps->size() < group->volumes.size() && entry->suspension.expired())
+    entry->needs_check = true;
+  const std::string standby = standby_with_newer_copy(copies, *stamps, group->epoch);
+  if (standby.empty()) co_return Result<void>();
+  set_newer_on(*entry, *group, standby);
+  co_return Error(errc::declined, "the copy on " + standby + " is newer than the volume");
+}
+
+asio::awaitable<Result<void>> PrimaryGuard::compare_with_standbys(Entry entry, GroupVersion group,
+                                                                  VolumeTool& tool) {
+  const bool is_first_check = entry->checked != group->epoch;
+  // A host that has just received the volumes has sent no round, so no copy can be newer.
+  const bool has_just_received =
+      std::exchange(entry->promoted, 0) == group->epoch ||
+      std::ranges::none_of(group->volumes, [](const auto& each) { return each.second.is_marked; });
+  if (has_just_received) {
+    for (const StandbyHost& standby : group->standbys) entry->copies.try_emplace(standby.host);
+  } else if (is_first_check) {
+    co_await ask_for_copies(group);
+  }
+  const KnownCopies copies = entry->copies;
+  const auto stamps = co_await read_stamps(entry, group, tool);
+  if (!stamps) co_return stamps.error();
+  if (!group->is_stamped()) co_return Result<void>();
+  const std::string standby = standby_with_newer_copy(copies, *stamps, group->epoch);
+  // If no copy is newer any more, the current disk has been put back.
+  if (is_first_check || !standby.empty()) set_newer_on(*entry, *group, standby);
+  co_return Result<void>();
+}
+
+/// The current time stands in for the copies of standbys that have not answered.
+asio::awaitable<Result<void>> PrimaryGuard::begin_stamps(Entry entry, std::set<std::string> volumes,
+                                                         VolumeTool& tool) {
+  if (volumes.empty()) co_return Result<void>();
+  const std::int64_t moment = std::max(entry->latest_moment, (wall_seconds(herd_) + 1) * 1'000);
+  entry->latest_moment = moment;
+  for (const std::string& name : volumes) {
+    if (auto done = co_await tool.tell(fmt::format("stamp {} {}", name, moment)); !done)
+      co_return done;
   }
   co_return Result<void>();
 }
@@ -153,9 +189,7 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
   const std::set<std::string> removed = entry->removed;
   const auto tool = co_await tools_.on_volumes();
   if (!tool) co_return tool.error();
-  if (entry->checked != group->epoch) {
-    if (auto done = co_await compare_with_standbys(group, **tool); !done) co_return done;
-  }
+  if (auto done = co_await compare_with_standbys(entry, group, **tool); !done) co_return done;
   const HostDaemon own = daemons_.own();
   const std::string mark = group->mark(group->epoch);
   std::set<std::string> lost, gone, marked;
@@ -163,7 +197,7 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     const auto found = co_await (*tool)->ask("mark-of " + name);
     if (!found) co_return found.error();
     if (found->text("mark") == mark) {
-      if (!volume.is_marked) marked.insert(name);
+      if (!volume.is_marked || !group->is_stamped()) marked.insert(name);
       continue;
     }
     const auto there = co_await own.find("/volumes/" + name);
@@ -174,20 +208,21 @@ asio::awaitable<Result<void>> PrimaryGuard::check(Entry entry, GroupVersion grou
     } else if (there->is_null() || !may_mark) {
       lost.insert(name);
     } else {
-      co_await sent_rounds.forget_stamps(group->id);
       if (auto done = co_await (*tool)->mark(name, mark); !done) co_return done;
       marked.insert(name);
     }
   }
+  if (auto done = co_await begin_stamps(entry, marked, **tool); !done) co_return done;
   if (can_do_without(*group, lost)) gone.merge(lost);
   const VolumeBook::Edit edit = [&](VolumeGroup& now) {
     std::erase_if(now.volumes, [&gone](const auto& each) { return gone.contains(each.first); });
     for (auto& [name, volume] : now.volumes) volume.is_marked |= marked.contains(name);
+    now.stamped_renewals = now.renewals;
     if (now.volumes.empty()) now.standbys.clear();
     return Result<void>();
   };
   for (const std::string& name : gone) co_await drop_labels(name);
-  if (!gone.empty() || !marked.empty()) {
+  if (!gone.empty() || !marked.empty() || !group->is_stamped()) {
     if (auto done = co_await book_.change(group, edit); !done) co_return done;
   }
   for (const std::string& name : removed) entry->removed.erase(name);

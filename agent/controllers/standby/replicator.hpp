@@ -82,6 +82,9 @@ class Replicator {
   void keep_if_unseen(const KnownGroup& group, const std::string& host, VolumeGroup& next);
   void tell_changes(const KnownGroup& group, const std::vector<StandbySight>& sights);
   asio::awaitable<Result<void>> scheduled_round(std::string key, std::string host);
+  asio::awaitable<Result<void>> compare_with_copy(const GroupVersion& group,
+                                                  const std::string& host,
+                                                  const CopySession& session);
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
                                            std::uint64_t& bytes);
   asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);

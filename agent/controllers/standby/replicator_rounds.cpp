@@ -32,10 +32,7 @@ std::int64_t Replicator::next_moment(Replication& replication, const KnownGroup&
   for (const StandbyHost& standby : group.standbys) {
     if (standby.at_most.first == group.epoch) last = std::max(last, standby.at_most.second);
   }
-  // After a restart, a standby without a copy cannot tell how far the earlier rounds had come.
-  if (const RoundsNote* const sent = guard_.sent_rounds.find(group)) {
-    for (const auto& [standby, moment] : sent->last) last = std::max(last, moment);
-  }
+  last = std::max(last, guard_.latest_moment(group));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       herd_.clock.wall_now().time_since_epoch());
   last = std::max<std::int64_t>(last + 1, now.count());
@@ -51,6 +48,13 @@ asio::awaitable<Result<void>> Replicator::set_limit(GroupVersion group, std::str
   co_return co_await book_.change(group, edit);
 }
 
+asio::awaitable<Result<void>> Replicator::compare_with_copy(const GroupVersion& group,
+                                                            const std::string& host,
+                                                            const CopySession& session) {
+  guard_.note_copy(*group, host, session.contents());
+  return guard_.compare_with_copies(group, session.sender());
+}
+
 asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::string host,
                                                      Copy& copy, std::uint64_t& bytes) {
   const auto replication = replication_of(*group);
@@ -58,16 +62,12 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
   if (!node) co_return Error(errc::not_sent, host + " is away");
   if (!copy.session) {
     const auto session = std::make_shared<CopySession>();
-    const auto there = co_await session->open(herd_, tools_, daemons_.of(*node), group);
-    if (!there) co_return there.error();
-    const CopyMoment found = *there ? CopyMoment((*there)->epoch, (*there)->moment) : CopyMoment();
-    if (auto older = guard_.compare_with_copy(*group, host, found); !older) co_return older;
+    const auto taken = co_await session->open(herd_, tools_, daemons_.of(*node), group);
+    if (!taken) co_return taken.error();
+    if (auto current = co_await compare_with_copy(group, host, *session); !current)
+      co_return current;
     copy.session = session;
-    copy.taken.reset();
-    if (*there) {
-      copy.taken = (*there)->taken;
-      replication->last_moment = std::max(replication->last_moment, (*there)->moment);
-    }
+    copy.taken = *taken;
   }
   const std::shared_ptr<CopySession> session = copy.session;
   const RoundContext context{herd_, mounted_, guard_.freezing,
@@ -84,15 +84,12 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;
     copy.may_have_limit = false;
   }
-  const CopyMoment moment(group->epoch, round->moment);
-  const auto is_stamped = co_await session->stamp(round->moment);
-  if (!is_stamped) co_return is_stamped.error();
-  std::set<std::string> stamped;
-  if (*is_stamped) stamped = volume_names(*group);
-  if (auto done = co_await guard_.sent_rounds.note(group->id, host, moment, stamped); !done)
-    co_return done;
-  if (auto done = co_await session->commit(*group, *round, herd_.clock.now()); !done)
-    co_return done;
+  // A file system can be rolled back at any time, without a restart of anything.
+  auto done = co_await compare_with_copy(group, host, *session);
+  if (done) done = co_await session->stamp(host, round->moment);
+  if (done) done = co_await session->commit(group, *round, herd_.clock.now());
+  if (!done) co_return done;
+  guard_.note_copy(*group, host, session->contents());
   copy.taken = round->taken;
   copy.report.size = round->size;
   copy.report.last_sent = bytes - before;

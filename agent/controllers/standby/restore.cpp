@@ -217,7 +217,7 @@ asio::awaitable<Result<json>> Restorer::exchange(VolumeTool& tool, const Restore
   std::set<std::string> unprotected = targets_of(order);
   std::erase_if(unprotected, [this](const std::string& name) {
     const GroupVersion group = book_.with_volume(name);
-    return group != nullptr && (group->guards || group->primary == herd_.settings.hostname);
+    return group != nullptr && group->primary == herd_.settings.hostname;
   });
   if (auto done = co_await unfinished_.begin(unprotected); !done) co_return done.error();
   json result{{"kept", json::array()}, {"notes", json::array()}};

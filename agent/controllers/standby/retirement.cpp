@@ -180,8 +180,8 @@ asio::awaitable<Result<void>> Retirement::turn_into_copy(VolumeTool& tool, Group
   if (!is_whole) co_return Result<void>();
   const std::vector names(former.volumes.begin(), former.volumes.end());
   const std::int64_t age = std::max<std::int64_t>(wall_seconds(herd_) - former.since, 0) * 1'000;
-  co_return co_await tool.tell(
-      fmt::format("copy-commit {} 1 {} 0 {}", former.epoch, age, join(names, ",")));
+  co_return co_await tool.tell(fmt::format("copy-commit {} {} {} 0 {}", former.epoch,
+                                           handed_over_moment, age, join(names, ",")));
 }
 
 asio::awaitable<Result<void>> Retirement::keep_data(VolumeTool& tool, GroupVersion group,

@@ -83,6 +83,7 @@ asio::awaitable<Result<void>> Takeover::promote(GroupVersion group) {
   if (auto done = co_await copies_.promote(group, group->epoch, when); !done) co_return done;
   const VolumeBook::Edit edit = [](VolumeGroup& next) {
     next.is_promoting = false;
+    next.stamped_renewals = next.renewals;  // This epoch has had no round yet.
     for (auto& [name, volume] : next.volumes) volume.is_marked = true;
     return Result<void>();
   };

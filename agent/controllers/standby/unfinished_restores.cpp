@@ -85,8 +85,8 @@ asio::awaitable<void> UnfinishedRestores::watch_for_removal(std::string volume) 
     const auto found = co_await own.find("/volumes/" + volume);
     // A failover to this host replaces the files, but cannot remove a volume that is mounted.
     const GroupVersion group = book_.with_volume(volume);
-    const bool is_replaced =
-        group != nullptr && group->primary == own.name() && !group->former.empty();
+    const bool is_replaced = group != nullptr && group->primary == own.name() && group->epoch > 1 &&
+                             !group->is_promoting;
     if (is_replaced || (found && found->is_null())) co_await note_removal(volume);
   }
 }

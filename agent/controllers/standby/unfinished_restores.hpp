@@ -1,5 +1,6 @@
 // Keeps containers from starting on a volume that a restore has begun to fill, also after the agent
-// has restarted. It is for volumes that their group's record does not protect.
+// has restarted. It is for volumes of which this host is not the primary; the group's record
+// protects the others.
 #pragma once
 
 #include <map>

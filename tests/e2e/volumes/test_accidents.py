@@ -136,6 +136,44 @@ def test_an_old_volume_is_noticed_by_an_agent_that_has_lost_its_state(tmp_path: 
 
 
 @pytest.mark.long  # The simulation has it: VolumeAccidents.
+def test_a_snapshot_from_before_the_first_round_is_noticed_by_an_agent_that_has_lost_its_state(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        host = shop.hosts["host1"]
+        shop.dockherd("cordon", "host2")
+        shop.deploy()
+        until(lambda: "lacks 1 of its 1 standbys" in json.dumps(shop.volume("shop_rows")), 30)
+        snapshot = host.disk.snapshot()
+        shop.dockherd("uncordon", "host2")
+        row = shop.insert_and_copy()
+        host.restore(snapshot)
+        processes.run(["rm", "-r", shop.agent("host1").state_directory])
+        shop.repair()
+        shop.until_doctor_says("is older than its standby")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The simulation has it: VolumeAccidents.
+def test_a_volume_that_is_rolled_back_while_it_is_in_use_spares_its_standby(tmp_path: pathlib.Path) -> None:
+    with shop_herd(2, tmp_path) as shop:
+        shop.open_on("host1")
+        agent, volume = shop.agent("host1"), shop.hosts["host1"].directory / "data" / "volumes" / "shop_rows"
+        shop.insert_and_copy()
+        processes.run(["cp", "-a", volume, tmp_path / "snapshot"])
+        row = shop.insert_and_copy()
+        # A real rollback is atomic. Here the stamps go first, so that no round sees the old rows with new stamps.
+        processes.run(["cp", "-a", *(tmp_path / "snapshot").glob("dockherd-*"), volume])
+        processes.run(["cp", "-a", tmp_path / "snapshot" / "_data" / "rows", volume / "_data"])
+        shop.until_doctor_says("is older than its standby")
+        until(lambda: shop.databases() == [], 30)
+        agent.stop()
+        shop.repair()
+        shop.until_doctor_says("is older than its standby")
+        shop.dockherd("failover", "-y", "shop_rows")
+        shop.until_it_serves(row)
+
+
+@pytest.mark.long  # The simulation has it: VolumeAccidents.
 def test_volumes_and_records_on_separate_disks_are_restored_separately(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:
         shop.open_on("host1")

@@ -36,15 +36,19 @@ def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
     until(lambda: "state" not in herd.volume("db"), 30, what="the backup's record is gone", interval=0.3)
 
 
-def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
+def break_a_restore_on(herd: Standbys, name: str, volume: str, second: str, *options: str) -> None:
     """The second volume's folder cannot be renamed while it is a mount point."""
-    host = herd.hosts[herd.volume(volume)["host"]]
+    host = herd.hosts[name]
     inside, folder = ["nsenter", "-t", host.run("pidof", "dockerd").stdout.strip(), "-m"], host.directory / f"data/volumes/{second}/_data"
     host.run(*inside, "mount", "--bind", folder, folder)
     try:
-        assert f"the restore was interrupted at {second}" in herd.dockherd("volume", "restore", "-y", volume, check=False).err
+        assert f"the restore was interrupted at {second}" in herd.dockherd("volume", "restore", "-y", volume, *options, check=False).err
     finally:
         host.run(*inside, "umount", "--lazy", folder)
+
+
+def break_a_restore(herd: Standbys, volume: str, second: str) -> None:
+    break_a_restore_on(herd, herd.volume(volume)["host"], volume, second)
     until(lambda: herd.volume(volume)["state"] == "unavailable", 30, interval=0.3)
 
 
@@ -174,6 +178,27 @@ def test_a_stopped_container_does_not_run_on_half_a_restore(standbys: Standbys, 
     until(lambda: running(first) == [], 30, what="the agent stops what its daemon has started", interval=0.3)
     standbys.dockherd("volume", "restore", "-y", "db")
     until(lambda: running(first) == ["db"] and len(standbys.starts("db")) == 2, 30, interval=0.3)
+
+
+@pytest.mark.long  # The first test has backup and restore.
+@pytest.mark.parametrize("remedy", ["restore", "failover"])
+def test_an_old_container_does_not_run_on_half_a_restore_of_a_lost_host_s_volume(
+        standbys: Standbys, tmp_path: pathlib.Path, remedy: str) -> None:  # noqa: F811
+    give_repository(standbys, tmp_path / "repository")
+    standbys.write("db")
+    (name,) = standbys.current("db")
+    standbys.dockherd("volume", "backup", "db")
+    standbys.off("host1")
+    standbys.hosts[name].docker("create", "--name", "old", "-v", "db:/a", "-v", "db-log:/b", "busybox", "true")
+    break_a_restore_on(standbys, name, "db", "db-log", "--to", name)
+    assert "a restore was interrupted" in standbys.docker("start", "old", check=False).err
+    standbys.docker("rm", "old")
+    if remedy == "restore":
+        standbys.dockherd("volume", "restore", "-y", "db", "--to", name)
+    else:
+        standbys.dockherd("failover", "-y", "db")
+    assert running(standbys.hosts[name]) == ["db"]
+    standbys.docker("restart", "db")
 
 
 @pytest.mark.long  # The first test has backup and restore.

@@ -262,5 +262,15 @@ def test_no_stamp_is_created_in_a_volume_that_docker_is_removing(pair: Pair) -> 
     pair.send()
     pair.volume.rmdir()
     with pytest.raises(OSError, match="_data"):
-        pair.sender.ask("send-stamp 1")
-    assert not pair.volume.with_name("dockherd-stamp").exists()
+        pair.sender.ask("send-stamp host2 1")
+    assert not pair.volume.with_name("dockherd-stamp-host2").exists()
+
+
+def test_each_standby_has_its_own_stamp_and_a_new_mark_voids_them(pair: Pair) -> None:
+    pair.begin()
+    for order in ("stamp db 5", "send-stamp db-1.example 1000", "send-stamp host2 700", "send-stamp db-1.example 900"):
+        pair.sender.ask(order)
+    assert pair.sender.ask("mark-of db") == {"mark": "ours", "stamp": "5", "stamp-db-1.example": "900", "stamp-host2": "700"}
+    pair.sender.ask("mark db next")
+    assert pair.sender.ask("mark-of db") == {"mark": "next"}
+    assert pair.sender.ask("mark-of missing") == {"mark": ""}
