@@ -85,7 +85,8 @@ struct Cluster : ClusterSpec, ClusterStatus {
   /// Why it cannot run when its home is forgotten.
   std::string without_home() const {
     return "its files were on " + home +
-           ", which is forgotten: bring that host back, or delete the cluster and create it again";
+           ", which is forgotten. If they have a standby, run \"dockherd failover cluster/" + name +
+           "\". Otherwise bring that host back, or delete the cluster and create it again";
   }
 
   /// Makes the leader compare it with the hosts again.
