@@ -137,7 +137,7 @@ asio::awaitable<Result<json>> RouteService::set_credentials(json fields) {
       dump_json(variables).size() > most_credential_bytes)
     co_return bad_field(
         "variables",
-        R"(variables must be an object as {"HETZNER_API_KEY": "TEXT"}, of up to 32 KiB)");
+        R"(variables must be an object as {"CF_DNS_API_TOKEN": "TEXT"}, of up to 32 KiB)");
   if (!herd_.settings.encrypts_links)
     co_return Error(errc::bad_request,
                     "credentials are encrypted with the herd's key, and this herd has none");
