@@ -1,7 +1,8 @@
-"""The package and the client for arm64 are cross-built. They run under qemu-user, in a herd with an agent of this machine's architecture."""
+"""A release for arm64 is cross-built. Its programs run under qemu-user, in a herd with an agent of this machine's architecture."""
 
+import json
 import pathlib
-import subprocess
+import tarfile
 
 import pytest
 
@@ -11,24 +12,29 @@ from herdlab.agent import ROOT
 from herdlab.cache import CACHE
 from herdlab.debian import output_of
 from herdlab.lab import herd_is_whole
-from packages import packaged
+from packages import released
 
 LIBRARIES = CACHE / "systems" / "bookworm-arm64"
 
 
 @pytest.fixture(scope="module")
-def installed(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
-    package, root = packaged(None, "arm64")[".deb"], tmp_path_factory.mktemp("arm64")
+def site() -> pathlib.Path:
+    return released(ROOT, "http://127.0.0.1:8000", "arm64")
+
+
+@pytest.fixture(scope="module")
+def installed(site: pathlib.Path, tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+    (package,), root = site.glob("*.deb"), tmp_path_factory.mktemp("arm64")
     assert output_of("dpkg-deb", "-f", package, "Architecture") == "arm64\n"
     output_of("dpkg-deb", "-x", package, root)
     return root
 
 
 @pytest.fixture(scope="module")
-def client(installed: pathlib.Path) -> pathlib.Path:
-    """Built in the system that the package's build has set up."""
-    subprocess.run([ROOT / "scripts/in-debian", LIBRARIES.name, "scripts/build", "client-arm64"], check=True)
-    return ROOT / "build/client-arm64/dockherd"
+def client(site: pathlib.Path, tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+    (archive,), folder = site.glob("dockherd-client_*_linux-arm64.tar.gz"), tmp_path_factory.mktemp("client")
+    output_of("tar", "-xf", archive, "-C", folder)
+    return folder / "bin/dockherd"
 
 
 def under_qemu(program: pathlib.Path, wrapper: pathlib.Path) -> pathlib.Path:
@@ -41,6 +47,30 @@ def under_qemu(program: pathlib.Path, wrapper: pathlib.Path) -> pathlib.Path:
 def test_the_programs_are_for_arm64(installed: pathlib.Path) -> None:
     for program in ("usr/bin/dockherd", "usr/libexec/dockherd/dockherd-net"):
         assert "AArch64" in output_of("readelf", "-h", installed / program)
+
+
+@pytest.mark.parametrize("name, commands", [
+    ("dockherd", ["usr/bin/dockherd --version", "usr/sbin/haproxy -v", "usr/bin/lego --version", "usr/bin/wg --version",
+                  "usr/bin/wireguard-go --version", "usr/sbin/nft --version"]),
+    ("dockherd-client", ["usr/bin/dockherd --version", "usr/bin/docker --version", "usr/bin/ssh -V", "usr/bin/tar --version",
+                         "bin/sh -c true", "usr/bin/bash -c true"]),
+])
+def test_the_programs_of_an_image_run_with_its_own_libraries(site: pathlib.Path, tmp_path: pathlib.Path, name: str, commands: list[str]) -> None:
+    (image,) = site.glob(f"{name}_*_arm64.tar")
+    with Lab() as lab:
+        (host,) = lab.up(1)
+        processes.run(["docker", "-H", f"unix://{host.docker_socket}", "load", "--input", image], timeout=300)
+        assert f"{name}:latest" in host.docker("images", "--format", "{{.Repository}}:{{.Tag}}").split()
+    with tarfile.open(image) as archive:
+        archive.extractall(tmp_path / "image")
+    (manifest,) = json.loads((tmp_path / "image/manifest.json").read_text())
+    assert json.loads((tmp_path / "image" / manifest["Config"]).read_text())["architecture"] == "arm64"
+    root = tmp_path / "root"
+    with tarfile.open(tmp_path / "image" / manifest["Layers"][0]) as layer:
+        layer.extractall(root)
+    for command in commands:
+        program, *arguments = command.split()
+        processes.run(["qemu-aarch64", "-L", root, root / program, *arguments])
 
 
 def test_agents_of_two_architectures_are_one_herd(installed: pathlib.Path, client: pathlib.Path, tmp_path: pathlib.Path) -> None:

@@ -3,7 +3,6 @@
 import dataclasses
 import functools
 import http.server
-import os
 import pathlib
 import subprocess
 import threading
@@ -16,6 +15,7 @@ from herdlab.agent import ROOT
 from herdlab.debian import mirror
 from herdlab.host import Host
 from herdlab.network import entered
+from packages import released
 from pages import script
 from servers import Server, new_ssh_key
 
@@ -32,14 +32,8 @@ BUSYBOX = ("apt-get -qq install busybox-static && mkdir -p image/bin && cp /bin/
 def clone(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
     """It has the release in build/site. Changes that are not committed are not in it."""
     folder = tmp_path_factory.mktemp("clone")
-    environment = {**os.environ, "GNUPGHOME": str(tmp_path_factory.mktemp("keys"))}
     processes.run(["git", "-c", "safe.directory=*", "clone", "--quiet", ROOT.as_uri(), folder], timeout=600)
-    try:
-        processes.run(["gpg", "--batch", "--passphrase=", "--quick-generate-key", "test-key", "ed25519"], env=environment)
-        processes.run([folder / "scripts/release", "--url", URL, "--key", "test-key", "--architectures", "amd64"], env=environment, timeout=3000)
-        processes.run(["sh", "-ec", "gpg --verify SHA256SUMS.asc && sha256sum -c SHA256SUMS"], env=environment, cwd=folder / "build/site")
-    finally:
-        processes.run(["gpgconf", "--kill", "gpg-agent"], env=environment)
+    released(folder, URL, "amd64")
     return folder
 
 
@@ -137,3 +131,11 @@ def test_apt_verifies_and_installs_the_package(published: Published) -> None:
     published.laptop.run(f"RELEASE={URL}\n" + script("client.md", "The apt repository"), timeout=600)
     published.laptop.run("/usr/bin/dockherd agent --help && rm /var/lib/apt/lists/203*")
     assert "sign" in published.fails_with_damaged("InRelease", "sudo apt-get update")
+
+
+def test_needrestart_spares_only_the_proxy(herd: Published) -> None:
+    """It reads its configuration as Perl, and looks each unit up in `override_rc`."""
+    herd.server.run("apt-get -qq install --no-install-recommends needrestart", timeout=300)
+    spared = """our %nrconf = (verbosity => 0); do "/etc/needrestart/needrestart.conf"; die $@ if $@; my $rules = $nrconf{override_rc};
+                for my $unit (@ARGV) { print "$unit\\n" if grep { $unit =~ /$_/ && !$rules->{$_} } keys %$rules }"""
+    assert herd.server.run(f"perl -e '{spared}' dockherd.service dockherd-net.service dockherd-proxy.service").stdout == "dockherd-proxy.service\n"
