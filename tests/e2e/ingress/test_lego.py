@@ -15,15 +15,40 @@ from routed_herd import RoutedHerd, routed_herd
 pytestmark = pytest.mark.long  # test_https.py has orders by the host's lego, and unit tests have the differences between versions.
 
 LEGO = os.environ.get("DOCKHERD_TEST_LEGO", "/usr/bin/lego")
+# Debian has no lego 5. This script has the two habits of it that need more than other flags, and leaves the order to Debian's lego 4.
+LIKE_LEGO_5 = """#!/bin/bash
+PATH=/usr/bin:/bin
+case "$*" in
+  --help) echo 'COMMANDS: run, accounts' ;;
+  'accounts register '*) echo register >> {steps} ;;
+  'accounts keyrollover '*) echo keyrollover >> {steps} ;;
+  *--domains=waiting.*)
+    echo '{{"level":"WARN","error":"429 :: urn:ietf:params:acme:error:rateLimited :: too many certificates"}}'
+    exec sleep 3600 ;;
+  'run '*)
+    if ! grep -qs keyrollover {steps}; then
+      echo '{{"level":"ERROR","error":"acme: error: 400 :: urn:ietf:params:acme:error:accountDoesNotExist"}}'
+      exit 1
+    fi
+    for word; do [[ $word != --path=* ]] || cd "${{word#*=}}"/accounts/*/*/; done
+    rm account.json && mkdir keys && mv ./*.key keys
+    exec lego "${{@:2}}" run ;;
+  *) exit 2 ;;
+esac
+"""
+
+
+def image_of(program: pathlib.Path | str, directory: pathlib.Path) -> pathlib.Path:
+    with tarfile.open(directory / "lego.tar", "w", dereference=True) as archive:
+        archive.add(program, "lego")
+    return directory / "lego.tar"
 
 
 @pytest.fixture(scope="module")
 def routed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RoutedHerd]:
     directory = tmp_path_factory.mktemp("lego")
-    with tarfile.open(directory / "lego.tar", "w", dereference=True) as archive:
-        archive.add(LEGO, "lego")
     with routed_herd(directory, legoImage="lego:test") as herd:
-        herd.hosts[2].docker("import", directory / "lego.tar", "lego:test", timeout=120)  # The leader has to fetch it.
+        herd.hosts[2].docker("import", image_of(LEGO, directory), "lego:test", timeout=120)  # The leader has to fetch it.
         yield herd
 
 
@@ -51,6 +76,23 @@ def test_a_rate_limit_is_reported_without_waiting_for_it(routed: RoutedHerd, mon
     monkeypatch.setattr(routed.pebble.gate, "limits_orders", True)
     routed.name("limited", "limited.example.org")
     routed.certificate("limited.example.org", state="failed", error="too many certificates")
+
+
+def test_lego_5_is_told_to_register_once_and_is_stopped_at_a_rate_limit(routed: RoutedHerd, tmp_path: pathlib.Path) -> None:
+    script, steps = tmp_path / "lego", tmp_path / "steps"
+    script.write_text(LIKE_LEGO_5.format(steps=steps))
+    script.chmod(0o755)
+    for host in routed.hosts:
+        host.docker("import", image_of(script, tmp_path), "lego:test")
+    names = ["d.example.org", "e.example.org"]
+    for name in names:
+        routed.pebble.point(name, routed.hosts[1].address)
+    routed.name("fifth", ",".join(names))
+    for name in names:
+        routed.certificate(name, state="valid")
+    assert steps.read_text().split() == ["register", "keyrollover"]
+    routed.name("waiting", "waiting.example.org")
+    routed.certificate("waiting.example.org", state="failed", error="too many certificates")
 
 
 def test_an_image_without_lego_is_named_as_the_cause(routed: RoutedHerd) -> None:

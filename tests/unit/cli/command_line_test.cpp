@@ -40,6 +40,16 @@ TEST(CommandLine, every_command_has_help_with_examples_and_is_in_the_overview) {
   }
 }
 
+TEST(CommandLine, the_overview_starts_with_a_dozen_common_commands) {
+  const std::string overview = printed({"--help"}).text;
+  const std::size_t heading = overview.find("\nCommon commands");
+  ASSERT_LT(heading, overview.find("\n  ", overview.find("\n\n", overview.find("Usage:"))));
+  const std::string common = overview.substr(heading, overview.find("\n\n", heading) - heading);
+  EXPECT_EQ(std::ranges::count(common, '\n'), 1 + 12) << common;
+  for (const std::string name : {"host", "up", "logs", "rollback", "doctor"})
+    EXPECT_THAT(common, HasSubstr("\n  " + name + " "));
+}
+
 TEST(CommandLine, an_unknown_command_or_option_is_named_with_the_nearest) {
   const struct {
     std::vector<std::string> arguments;
