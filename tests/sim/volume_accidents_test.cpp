@@ -136,7 +136,9 @@ class VolumeAccidents : StandbySimulation {
     host.clock_offset = -24h;
     heal();
     run_for(30s);
-    if (!has_recovered(row())) return {row().dump()};
+    json volume = row();
+    if (volume["state"] != "available" || volume["standbys"][0]["rounds"] < 2)
+      return {volume.dump()};
     return checker.complaints;
   }
 
