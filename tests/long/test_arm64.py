@@ -51,7 +51,8 @@ def test_the_programs_are_for_arm64(installed: pathlib.Path) -> None:
 
 @pytest.mark.parametrize("name, commands", [
     ("dockherd", ["usr/bin/dockherd --version", "usr/sbin/haproxy -v", "usr/bin/lego --version", "usr/bin/wg --version",
-                  "usr/bin/wireguard-go --version", "usr/sbin/nft --version"]),
+                  "usr/bin/wireguard-go --version",
+                  "lib/ld-linux-aarch64.so.1 --list /usr/sbin/nft"]),  # qemu-user lacks the socket that nft opens at its start.
     ("dockherd-client", ["usr/bin/dockherd --version", "usr/bin/docker --version", "usr/bin/ssh -V", "usr/bin/tar --version",
                          "bin/sh -c true", "usr/bin/bash -c true"]),
 ])
