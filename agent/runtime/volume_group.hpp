@@ -54,10 +54,13 @@ struct StandbyHost {
   /// Its copy is not newer than this, so a failover need not wait to hear from it. Zeros: not
   /// known.
   CopyMoment at_most{};
+  /// The primary has sent rounds to other standbys before it could compare this copy with its
+  /// volumes. If those were restored from a snapshot, the copy has writes that the rounds lack.
+  bool is_unseen = false;
 
   bool operator==(const StandbyHost&) const = default;
 };
-DOCKHERD_JSON_STRUCT(StandbyHost, host, is_whole, is_late, at_most)
+DOCKHERD_JSON_STRUCT(StandbyHost, host, is_whole, is_late, at_most, is_unseen)
 
 /// A host whose data a failover has left behind. It puts that aside when it returns.
 struct FormerHost {

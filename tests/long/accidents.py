@@ -87,8 +87,8 @@ class Accidents:
             return self.shop.serves(1)
         except NOT_YET as error:
             said = self.shop.doctor()
-            if remedy := re.search(r"To start from its standby copy, run: dockherd failover (\w+); or", said):
-                self.shop.dockherd("failover", "-y", remedy[1])
+            if remedy := re.search(r"To start from its standby copy, run: dockherd failover ([^;]+); or", said):
+                self.shop.dockherd("failover", "-y", *remedy[1].split())
             raise AssertionError(f"{error!r}, and doctor says: {said}") from error
 
     def lists_no_outage(self) -> bool:

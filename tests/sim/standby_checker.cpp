@@ -41,6 +41,7 @@ void StandbyChecker::note_close(const std::string& host, const Writes& copy) {
   const auto choice = choices_.extract(host);
   if (!choice) return;
   ++promotions;
+  if (wanted_.erase(host) > 0) return;
   for (const std::string& other : choice.mapped().others) {
     const auto later = commits_[other].upper_bound(choice.mapped().when - longest_choice);
     if (later != commits_[other].begin() && std::prev(later)->second > last_write_in(copy))

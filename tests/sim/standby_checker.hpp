@@ -20,6 +20,8 @@ class StandbyChecker {
   void note_commit(const std::string& host, const Writes& copy, TimePoint now);
   /// A version of the record that a host has stored. It need not count.
   void note_record(const agent::VolumeGroup& group, TimePoint now);
+  /// A user has chosen this host for the next failover, so it need not have the latest write.
+  void note_wanted(const std::string& host) { wanted_.insert(host); }
   /// A host takes its copy into use, or keeps it aside.
   void note_close(const std::string& host, const Writes& copy);
 
@@ -39,6 +41,7 @@ class StandbyChecker {
   std::map<std::string, std::map<TimePoint, int>> commits_;  // By host; the last write of each.
   std::map<std::pair<std::string, std::int64_t>, TimePoint> seen_;
   std::map<std::string, Choice> choices_;  // By the host that was chosen.
+  std::set<std::string> wanted_;
 };
 
 }  // namespace dockherd::sim

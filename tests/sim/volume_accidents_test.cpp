@@ -86,6 +86,35 @@ class VolumeAccidents : StandbySimulation {
     return checker.complaints;
   }
 
+  enum class Returns { before_the_failover, after_the_failover };
+
+  /// The emptied standby has the latest round, but not the writes from before the restore.
+  std::set<std::string> lose_the_restored_host(Returns newer_standby) {
+    SimHost &host = world.host(primary), &emptied = standby_host(0), &newer = standby_host(1);
+    const Writes surviving = restore_and_boot_with(emptied);
+    power_off(host);
+    // Two of the record's three hosts are needed, so the newer standby's daemon is what stays away.
+    newer.start_agent();
+    if (newer_standby == Returns::after_the_failover) newer.set_daemon_up(false);
+    run_for(60s);
+    if (primary != emptied.hostname()) return {"it has not failed over: " + row().dump()};
+    newer.set_daemon_up(true);
+    heal();
+    run_for(20s);
+    recover_with_newest_of(surviving);
+    return checker.complaints;
+  }
+
+  std::set<std::string> follow_the_advice_when_the_newer_standby_returns() {
+    const Writes surviving = restore_and_boot_with(standby_host(0));
+    heal();
+    run_for(20s);
+    if (!recover()) return checker.complaints;
+    if (!disks.of[primary].folders["rows/_data"].contains(*surviving.rbegin()))
+      checker.complaints.insert("the database does not run on the newer copy");
+    return checker.complaints;
+  }
+
   /// With `is_standby_away`, the herd replaces the standby before it returns.
   std::set<std::string> roll_back_while_running(bool is_standby_away) {
     SimHost& host = world.host(primary);
@@ -237,13 +266,25 @@ class VolumeAccidents : StandbySimulation {
     run_for(5s);
   }
 
+  void follow_advice(const std::string& problems) {
+    const auto advises = [&problems](const std::string& options) {
+      return problems.find("dockherd failover rows" + options + "; or") != std::string::npos;
+    };
+    json failover{{"action", "failover"}, {"name", "rows"}};
+    for (const auto& host : world.hosts) {
+      if (!advises(" --to " + host->hostname())) continue;
+      failover["to"] = host->hostname();
+      checker.note_wanted(host->hostname());
+    }
+    if (advises("") || failover.contains("to")) world.ask(world.any_host(), failover);
+  }
+
   bool recover() {
     json volume;
     for (const TimePoint end = world.time.now() + 150s; world.time.now() < end; run_for(3s)) {
       volume = row();
       if (has_recovered(volume)) return true;
-      if (volume["problems"].dump().find("dockherd failover rows; or") != std::string::npos)
-        world.ask(world.any_host(), {{"action", "failover"}, {"name", "rows"}});
+      follow_advice(volume["problems"].dump());
     }
     checker.complaints.insert(fmt::format("{} databases run: {}", writers().size(), volume.dump()));
     return false;
@@ -306,6 +347,17 @@ TEST(VolumeAccidents, rounds_to_one_standby_do_not_hide_that_another_is_newer) {
 
 TEST(VolumeAccidents, a_handover_does_not_hide_that_an_absent_standby_is_newer) {
   EXPECT_THAT(VolumeAccidents(1, 3, 2).hand_over_while_the_newer_standby_is_away(),
+              testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_failover_from_a_restored_host_keeps_the_copy_that_it_has_never_seen) {
+  for (const auto returns : {VolumeAccidents::Returns::before_the_failover,
+                             VolumeAccidents::Returns::after_the_failover})
+    EXPECT_THAT(VolumeAccidents(1, 3, 2).lose_the_restored_host(returns), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, the_advised_failover_goes_to_the_newer_standby_that_has_returned) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 2).follow_the_advice_when_the_newer_standby_returns(),
               testing::IsEmpty());
 }
 

@@ -144,7 +144,7 @@ asio::awaitable<Result<void>> Failover::carry_out(GroupVersion group, FailoverCh
     // Whether a copy is late matters only to the herd's own choice.
     const auto is_the_same = [is_automatic](const StandbyHost& now, const StandbyHost& before) {
       return now.host == before.host && now.at_most == before.at_most &&
-             (!is_automatic || now.is_late == before.is_late);
+             now.is_unseen == before.is_unseen && (!is_automatic || now.is_late == before.is_late);
     };
     if (!std::ranges::equal(next.standbys, group->standbys, is_the_same) ||
         next.moving_to != group->moving_to || (is_automatic && next.renewals != group->renewals))

@@ -27,6 +27,13 @@ bool may_be_newer(const StandbyHost& standby, const FailoverFacts& facts, CopyMo
   return standby.at_most == CopyMoment() || standby.at_most > chosen;
 }
 
+/// Whether each of the two copies may have writes that the other lacks, whatever their moments are.
+bool may_have_diverged(const VolumeGroup& group, const StandbyHost& standby,
+                       const std::string& chosen) {
+  const StandbyHost* const other = group.standby_on(chosen);
+  return standby.is_unseen || (other != nullptr && other->is_unseen);
+}
+
 /// "b, c (its error)".
 std::string with_errors(std::vector<std::string> hosts, const FailoverFacts& facts) {
   for (std::string& host : hosts) {
@@ -78,7 +85,9 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
   }
   std::vector<std::string> silent;
   for (const StandbyHost& standby : group.standbys) {
-    if (standby.host == choice.host || !may_be_newer(standby, facts, choice.copy.moment)) continue;
+    if (standby.host == choice.host) continue;
+    if (may_have_diverged(group, standby, choice.host)) choice.passed_over.insert(standby.host);
+    if (!may_be_newer(standby, facts, choice.copy.moment)) continue;
     choice.passed_over.insert(standby.host);
     if (!facts.reports.contains(standby.host) && !facts.forgotten.contains(standby.host))
       silent.push_back(standby.host);
@@ -119,11 +128,9 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
       group.to_start.push_back(container);
   }
   add_former(group, std::move(old));
-  std::set<std::string> others = choice.passed_over;
-  if (!group.moving_to.empty() && group.moving_to != choice.host) others.insert(group.moving_to);
-  for (const std::string& host : others)
-    add_former(group,
-               {host, now, {}, {}, host == group.moving_to, group.standby_on(host) != nullptr});
+  if (const std::string& target = group.moving_to; !target.empty() && target != choice.host)
+    add_former(group, {target, now, {}, {}, true, group.standby_on(target) != nullptr});
+  pass_over(group, choice.passed_over, now);
   std::erase_if(group.standbys, [&](const auto& each) { return group.former_on(each.host); });
   // Its files are where its copy begins.
   if (is_copied && group.policy().standbys > 0) group.standbys.push_back({group.primary});

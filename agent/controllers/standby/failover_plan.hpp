@@ -40,8 +40,7 @@ struct FailoverChoice {
 /// The newest copy. Fails when a host that has not answered may have a newer one.
 Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts);
 
-/// These standbys leave the group, and keep their copies under other names. Call this before the
-/// group gets its new primary.
+/// These standbys leave the group, and keep their copies under other names.
 void pass_over(VolumeGroup& group, const std::set<std::string>& standbys, std::int64_t now);
 
 /// `is_copied`: the old primary has stopped its containers, and has sent all their changes.

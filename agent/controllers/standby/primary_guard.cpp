@@ -14,11 +14,14 @@ constexpr std::chrono::minutes renewal_without_lease{4};
 /// By then agents that are there have told of their records.
 constexpr std::chrono::seconds records_told_within{10};
 
-std::string ways_to_recover(const VolumeGroup& group) {
+/// `newer` is a standby whose copy is newer than the volumes, or null.
+std::string ways_to_recover(const VolumeGroup& group, const StandbyHost* newer = nullptr) {
   const auto labelled = std::ranges::find_if(
       group.volumes, [](const auto& each) { return !each.second.policy.empty(); });
   const std::string name = labelled == group.volumes.end() ? group.names() : labelled->first;
-  return "To start from its standby copy, run: dockherd failover " + name +
+  // Without --to, a failover takes the latest round, which was sent from the restored volumes.
+  const std::string to = newer != nullptr && newer->is_unseen ? " --to " + newer->host : "";
+  return "To start from its standby copy, run: dockherd failover " + name + to +
          "; or delete the copy with: dockherd volume label " + name +
          " dockherd.standby=0 (and set it to 1 for a new standby)";
 }
@@ -348,7 +351,7 @@ std::optional<VolumeObstacle> PrimaryGuard::obstacle_of(const Guarded& guarded,
   if (!guarded.newer_on.empty())
     return VolumeObstacle{subject + " on " + self + " is older than its standby on " +
                           guarded.newer_on + ", which happens when a disk snapshot is restored. " +
-                          ways_to_recover(group)};
+                          ways_to_recover(group, group.standby_on(guarded.newer_on))};
   if (guarded.checked != group.epoch) return VolumeObstacle{subject + " is being checked", true};
   return std::nullopt;
 }

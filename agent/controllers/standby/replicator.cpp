@@ -1,6 +1,7 @@
 #include "agent/controllers/standby/replicator.hpp"
 
 #include <fmt/format.h>
+#include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/contains.hpp"
 #include "base/text.hpp"
@@ -161,13 +162,9 @@ void Replicator::tend(const GroupVersion& group) {
 void Replicator::keep_if_unseen(const KnownGroup& group, const std::string& host,
                                 VolumeGroup& next) {
   const StandbyHost* const standby = next.standby_on(host);
-  if (standby == nullptr || !standby->is_whole || group.wanted.standbys == 0 ||
-      copy_of(group, host)->taken || next.former_on(host))
-    return;
-  FormerHost former{host, wall_seconds(herd_), volume_names(next), {}};
-  former.has_copy = former.has_stopped = true;
-  former.epoch = next.epoch;
-  next.former.push_back(std::move(former));
+  if (standby != nullptr && standby->is_whole && group.wanted.standbys > 0 &&
+      !copy_of(group, host)->taken)
+    pass_over(next, {host}, wall_seconds(herd_));
 }
 
 /// Fails while standbys are missing, so that the search for them is backed off.
@@ -187,8 +184,9 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
     for (const StandbySight& sight : sights) {
       StandbyHost* const standby = next.standby_on(sight.standby.host);
-      if (standby != nullptr)
-        *standby = {standby->host, sight.standby.is_whole, sight.standby.is_late, standby->at_most};
+      if (standby == nullptr) continue;
+      standby->is_whole = sight.standby.is_whole;
+      standby->is_late = sight.standby.is_late;
     }
     for (const std::string& host : plan.dropped) keep_if_unseen(*group, host, next);
     for (const std::string& host : plan.replaceable) keep_if_unseen(*group, host, next);

@@ -88,6 +88,7 @@ class Replicator {
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
                                            std::uint64_t& bytes);
   asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);
+  asio::awaitable<Result<void>> record_unseen(GroupVersion group, std::set<std::string> hosts);
   std::int64_t next_moment(Replication& replication, const KnownGroup& group) const;
 
   Herd& herd_;

@@ -48,6 +48,21 @@ asio::awaitable<Result<void>> Replicator::set_limit(GroupVersion group, std::str
   co_return co_await book_.change(group, edit);
 }
 
+/// Writes the record only if it has other standbys as unseen.
+asio::awaitable<Result<void>> Replicator::record_unseen(GroupVersion group,
+                                                        std::set<std::string> hosts) {
+  const auto is_recorded = [&hosts](const StandbyHost& each) {
+    return each.is_unseen == hosts.contains(each.host);
+  };
+  const GroupVersion now = book_.find(group->key());
+  if (now != nullptr && std::ranges::all_of(now->standbys, is_recorded)) co_return Result<void>();
+  const VolumeBook::Edit edit = [&hosts](VolumeGroup& next) {
+    for (StandbyHost& each : next.standbys) each.is_unseen = hosts.contains(each.host);
+    return Result<void>();
+  };
+  co_return co_await book_.change(group, edit);
+}
+
 asio::awaitable<Result<void>> Replicator::compare_with_copy(const GroupVersion& group,
                                                             const std::string& host,
                                                             const CopySession& session) {
@@ -84,8 +99,11 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;
     copy.may_have_limit = false;
   }
+  // Taken first, because the comparison leaves out copies that become known while it runs.
+  const std::set<std::string> unseen = guard_.unseen_standbys(*group);
   // A file system can be rolled back at any time, without a restart of anything.
   auto done = co_await compare_with_copy(group, host, *session);
+  if (done && host != group->primary) done = co_await record_unseen(group, unseen);
   if (done) done = co_await session->stamp(host, round->moment);
   if (done) done = co_await session->commit(group, *round, herd_.clock.now());
   if (!done) co_return done;

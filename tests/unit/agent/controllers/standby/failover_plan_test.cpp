@@ -68,6 +68,35 @@ TEST(FailoverPlan, a_copy_that_the_user_passes_over_is_kept) {
   EXPECT_EQ(group.to_start.size(), 1u);
 }
 
+TEST(FailoverPlan, a_copy_that_the_primary_has_not_seen_is_kept_and_delays_nothing) {
+  VolumeGroup group = group_on_a();
+  group.standbys[1].at_most = {1, 4};
+  FailoverFacts facts{{{"b", copy_at(1, 5)}}, {}, "", true};
+  EXPECT_THAT(choose_copy(group, facts)->passed_over, testing::IsEmpty());
+  group.standbys[1].is_unseen = true;
+  EXPECT_THAT(choose_copy(group, facts)->passed_over, testing::ElementsAre("c"));
+  facts.reports["c"] = copy_at(1, 3);
+  EXPECT_THAT(choose_copy(group, facts)->passed_over, testing::ElementsAre("c"));
+}
+
+TEST(FailoverPlan, the_other_copies_are_kept_when_an_unseen_one_is_chosen) {
+  VolumeGroup group = group_on_a();
+  group.standbys[1].is_unseen = true;
+  const auto choice = choose_copy(group, {{{"b", copy_at(1, 5)}, {"c", copy_at(1, 6)}}});
+  EXPECT_EQ(choice->host, "c");
+  EXPECT_THAT(choice->passed_over, testing::ElementsAre("b"));
+}
+
+TEST(FailoverPlan, a_standby_that_is_passed_over_leaves_the_group_and_keeps_its_copy) {
+  VolumeGroup group = group_on_a();
+  pass_over(group, {"c"}, 7);
+  EXPECT_TRUE(group.standby_on("b") && !group.standby_on("c"));
+  ASSERT_EQ(group.former.size(), 1u);
+  const FormerHost& former = group.former.front();
+  EXPECT_TRUE(former.host == "c" && former.has_copy && former.has_stopped && !former.was_primary);
+  EXPECT_THAT(former.volumes, testing::ElementsAre("db"));
+}
+
 TEST(FailoverPlan, nothing_fails_over_by_itself_to_a_copy_that_is_late_or_incomplete) {
   VolumeGroup group = group_on_a();
   const FailoverFacts facts{{{"b", copy_at(1, 6)}, {"c", copy_at(1, 5)}}, {}, "", true};
