@@ -112,6 +112,19 @@ DataPlaces places_of_volume(const std::string& volume, const Places& holders, co
   return found;
 }
 
+/// The hosts that have data in a volume, unless a home or a container says which of them counts.
+std::vector<std::string> rivals_for(const std::string& volume, std::span<const HostFacts> hosts) {
+  if (!VolumeUsers({volume}, hosts).of(volume).empty()) return {};
+  std::vector<std::string> names;
+  for (const HostFacts& host : hosts) {
+    const auto found = host.volumes.find(volume);
+    if (found == host.volumes.end()) continue;
+    if (!found->second.home.host.empty()) return {};
+    if (found->second.has_data == true) names.push_back(host.name);
+  }
+  return names;
+}
+
 bool has_superseded_user(const std::string& volume, std::span<const HostFacts> hosts,
                          const std::string& name) {
   const auto host = std::ranges::find(hosts, name, &HostFacts::name);
@@ -183,6 +196,10 @@ std::vector<std::string> data_warnings(const CreateRules& rules, std::span<const
                           " has the data from before a rescheduling, and nothing that was written "
                           "since. Choose one with: dockherd volume keep HOST/" +
                           data.name);
+    if (const auto rivals = rivals_for(data.name, hosts); is_here && rivals.size() > 1)
+      sentences.push_back("volume " + data.name + " has different contents on " + join(rivals) +
+                          ", and the container gets those on " + host +
+                          ". Choose one with: dockherd volume keep HOST/" + data.name);
     if (is_here || data.is_empty) continue;
     sentences.push_back(data.sentence(hosts) + ": on " + host +
                         " the container does not get its contents");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "agent/controllers/services/new_volumes.hpp"
 #include "agent/controllers/services/service_networks.hpp"
 #include "agent/controllers/services/task_hooks.hpp"
 #include "agent/controllers/services/task_output.hpp"
@@ -11,6 +12,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/move_names.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
@@ -255,6 +257,9 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   CreateOneAction action;
   action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
   action.body = body_for(order);
+  const std::chrono::nanoseconds now = herd_.clock.wall_now().time_since_epoch();
+  label_new_volumes(action.body, choice->rules.volumes, choice->facts,
+                    {herd_.settings.hostname, event_time_text(now.count())});
   // A singleton's lease may end while it is being created, so its start is a step of its own.
   action.start = !order.settings.is_one_off && !order.settings.is_singleton;
   action.was_accepted = !revision.checks_owners;

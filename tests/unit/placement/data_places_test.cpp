@@ -52,6 +52,17 @@ TEST_F(PlacesOfData, yield_to_a_hard_rule_with_a_warning) {
               ElementsAre("volume rows is on h3: on h1 the container does not get its contents"));
 }
 
+TEST_F(PlacesOfData, are_named_when_no_home_says_which_of_them_counts) {
+  const CreateRules rules = rules_with("rows", "A=1");
+  put_data_on(1);
+  hosts[2].volumes["rows"].has_data = true;
+  EXPECT_THAT(data_warnings(rules, hosts, "h2"), IsEmpty());
+  for (HostFacts& host : hosts) host.volumes["rows"].home = {};
+  const std::string& chosen = hosts[filter_hosts(rules, hosts).fitting.front()].name;
+  EXPECT_THAT(data_warnings(rules, hosts, chosen),
+              testing::Contains(testing::HasSubstr("rows has different contents on h2, h3")));
+}
+
 TEST_F(PlacesOfData, are_waited_for_while_their_host_is_away) {
   hosts.erase(hosts.begin() + 1);
   EXPECT_THAT(filter_hosts(rules_with("rows", "constraint:node==~h1"), hosts).fitting, IsEmpty());

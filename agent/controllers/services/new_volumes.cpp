@@ -1,0 +1,24 @@
+#include "agent/controllers/services/new_volumes.hpp"
+
+#include <algorithm>
+
+#include "base/contains.hpp"
+#include "base/json_path.hpp"
+
+namespace dockherd::agent {
+
+void label_new_volumes(json& body, const std::vector<std::string>& volumes,
+                       std::span<const placement::HostFacts> hosts,
+                       const placement::VolumeHome& home) {
+  if (!member_at(body, {"HostConfig", "Mounts"}).is_array()) return;
+  for (json& mount : body["HostConfig"]["Mounts"]) {
+    const std::string name = find_text(mount, "Source");
+    const auto has_it = [&name](const placement::HostFacts& host) {
+      return host.volumes.contains(name);
+    };
+    if (contains(volumes, name) && std::ranges::none_of(hosts, has_it))
+      mount["VolumeOptions"]["Labels"].emplace(placement::home_label, home.label());
+  }
+}
+
+}  // namespace dockherd::agent
