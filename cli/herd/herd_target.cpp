@@ -50,11 +50,23 @@ Result<HerdContext> chosen_context(const std::string& name, const Contexts& cont
   return found->second;
 }
 
+/// Editors and CI systems often add a line ending. `source` begins an error's message.
+Result<std::string> token_in(const std::string& text, const std::string& source) {
+  constexpr std::string_view blanks = " \t\r\n";
+  const auto first = text.find_first_not_of(blanks);
+  if (first == std::string::npos) return Error(errc::bad_config, source + " is empty");
+  std::string token = text.substr(first, text.find_last_not_of(blanks) - first + 1);
+  if (token.find_first_of(blanks) != std::string::npos)
+    return Error(errc::bad_config, source + " contains more than a token");
+  return token;
+}
+
 Result<std::string> chosen_token(const HerdFlags& flags, const HerdEnvironment& environment,
                                  const HerdContext& context) {
   if (flags.token_file) return read_token_file(*flags.token_file);
   if (flags.context && !context.token.empty()) return context.token;
-  return environment.token.empty() ? context.token : environment.token;
+  if (environment.token.empty()) return context.token;
+  return token_in(environment.token, "$DOCKHERD_TOKEN");
 }
 
 std::string address_text(const HerdFlags& flags, const HerdEnvironment& environment,
@@ -94,16 +106,7 @@ HerdEnvironment read_herd_environment() {
 Result<std::string> read_token_file(const std::string& file) {
   const auto text = read_text_file(file == "-" ? "/dev/stdin" : file, most_token_bytes);
   if (!text) return Error(errc::bad_config, "--token-file: " + text.error().message);
-  constexpr std::string_view blanks = " \t\r\n";
-  const auto first = text->find_first_not_of(blanks);
-  if (first == std::string::npos) {
-    return Error(errc::bad_config, "--token-file: " + file + " is empty");
-  }
-  const std::string token = text->substr(first, text->find_last_not_of(blanks) - first + 1);
-  if (token.find_first_of(blanks) != std::string::npos) {
-    return Error(errc::bad_config, "--token-file: " + file + " contains more than a token");
-  }
-  return token;
+  return token_in(*text, "--token-file: " + file);
 }
 
 bool needs_context(const HerdFlags& flags, const HerdEnvironment& environment) {

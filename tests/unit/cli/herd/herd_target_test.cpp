@@ -55,6 +55,11 @@ TEST(HerdTarget, flags_go_before_the_environment_and_that_before_the_contexts) {
   EXPECT_EQ(resolve_target({}, {}, {})->addresses.front().text(), "http://127.0.0.1:8080");
 }
 
+TEST(HerdTarget, a_token_in_the_environment_may_have_a_line_ending) {
+  EXPECT_EQ(first_of({}, {"web-1", "secret\r\n", ""}), "http://web-1:8080 secret");
+  EXPECT_EQ(first_of({}, {"web-1", "a\nb", ""}), "$DOCKHERD_TOKEN contains more than a token");
+}
+
 TEST(HerdTarget, a_token_of_a_context_goes_to_no_other_address) {
   EXPECT_EQ(first_of(with_herd("stranger"), {}), "http://stranger:8080 ");
   EXPECT_EQ(first_of({}, {"stranger", "", ""}), "http://stranger:8080 ");
