@@ -68,12 +68,23 @@ class UserCommand final : public HerdCommand {
     const auto code = change_settings(herd, *changes);
     if (!code) return complain(code.error());
     if (!makes_token) return *code;
+    if (!project_ && has_only_project_tokens(user, member_at(*settings, {"token_limits", name_})))
+      remark("warning: this token has all rights of an admin, while the other tokens of " + name_ +
+             " only deploy a project. To limit a token, add --project NAME");
     remark("The token " + token.stored.id + " of " + name_ + " is shown this once:");
     print(token.text + "\n");
     return *code;
   }
 
  private:
+  static bool has_only_project_tokens(const trust::User& user, const json& limits) {
+    const auto has_project = [&limits](const trust::StoredToken& token) {
+      return member_at(limits, {token.id}).contains("project");
+    };
+    return user.role == trust::Role::admin && !user.tokens.empty() &&
+           std::ranges::all_of(user.tokens, has_project);
+  }
+
   std::string fault_with(const trust::Users& users) const {
     const bool gives_rights = role_ || quota_ || allow_;
     if (!trust::is_user_name(name_)) return "NAME must be " + std::string(trust::user_name_rule);

@@ -141,6 +141,8 @@ def test_a_token_for_ci_deploys_its_own_project_until_it_expires(shop: Shop) -> 
     for capabilities in (["NET_ADMIN"], []):  # Docker 20.10 starts no privileged container on a machine that lacks a capability.
         shop.dockherd("up", write("1", cap_add=capabilities))
     assert "cannot add or change the setting Cap" in ci("rollback", "shop", check=False).err
-    ci.environment["DOCKHERD_TOKEN"] = shop.dockherd("user", "token", "robot", "--expires", "5s").text
+    unlimited = shop.dockherd("user", "token", "robot", "--expires", "5s")
+    assert "this token has all rights of an admin" in unlimited.err
+    ci.environment["DOCKHERD_TOKEN"] = unlimited.text
     ci("whoami")
     until(lambda: ci("whoami", check=False).code == 125, 20, interval=1)
