@@ -4,6 +4,7 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/swarm/object_lookup.hpp"
 #include "base/json_fields.hpp"
+#include "base/text.hpp"
 
 namespace dockherd::agent {
 
@@ -19,6 +20,10 @@ Result<ComposeFileCalls::Translation> ComposeFileCalls::translate(
   if (auto may = starter_.check_new_project(*project, caller); !may) return may.error();
   for (const auto& [name, service] : book_.services_of(*project))
     compose::keep_facts_of(service.record->spec, facts);
+  for (const auto& lost : daemons_.hosts().lost_hosts()) facts.away_hosts.push_back(lost.name);
+  for (const engine_api::HerdNode& node : daemons_.hosts().nodes()) {
+    if (!node.daemon_up) facts.away_hosts.push_back(node.view.name);
+  }
   auto release = release_of_pasted_project(*pasted, facts);
   if (!release) return release.error();
   return Translation{*std::move(project), *std::move(release)};
@@ -27,8 +32,9 @@ Result<ComposeFileCalls::Translation> ComposeFileCalls::translate(
 asio::awaitable<Result<SwarmAnswer>> ComposeFileCalls::plan(SwarmCall call) {
   const auto file = translate(call.body, call.caller);
   if (!file) co_return file.error();
-  const auto planned = co_await starter_.deploy(file->project, call.caller, file->release.request);
+  auto planned = co_await starter_.deploy(file->project, call.caller, file->release.request);
   if (!planned) co_return planned.error();
+  std::ranges::copy(file->release.data_risks, std::back_inserter(planned->risks));
   SwarmAnswer answer;
   answer.body = describe_pasted_release(file->release, *planned);
   co_return answer;
@@ -88,6 +94,9 @@ asio::awaitable<Result<SwarmAnswer>> ComposeFileCalls::deploy(SwarmCall call) {
     release.accepts_risks = accepts_risks;
     auto planned = co_await starter_.deploy(file->project, call.caller, release);
     if (!planned) co_return planned.error();
+    std::ranges::copy(file->release.data_risks, std::back_inserter(planned->risks));
+    if (is_preview && is_strict && !planned->risks.empty())
+      co_return conflict("refused in strict mode: " + join(planned->risks, "; "));
     if (is_dry_run || !is_preview) {
       for (const std::string& remark : strings_in(file->release.description["remarks"]))
         planned->warnings.push_back(remark);

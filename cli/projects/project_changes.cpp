@@ -63,9 +63,9 @@ std::set<std::string> own_volumes_of(const ProjectServices& services) {
 }
 
 /// Fails if a host that does not answer has run a service with a volume. Any other such host may
-/// have one from earlier.
+/// have one from earlier, which is likely if nothing of the project was found elsewhere.
 Result<void> check_no_volume_is_left(HerdClient& herd, const ProjectServices& services,
-                                     const HostNames& names) {
+                                     const HostNames& names, bool has_found_any) {
   const auto nodes = herd.action({{"action", "list-nodes"}});
   if (!nodes) return nodes.error();
   const std::vector<std::string> away = away_hosts_in(*nodes);
@@ -79,8 +79,11 @@ Result<void> check_no_volume_is_left(HerdClient& herd, const ProjectServices& se
                                          " does not answer: repeat this command when it is back");
     }
   }
-  if (!away.empty())
-    remark("warning: no volumes were deleted on hosts that do not answer: " + join(away));
+  if (away.empty()) return {};
+  const std::string text = "no volumes were deleted on hosts that do not answer: " + join(away);
+  if (!has_found_any)
+    return Error(errc::declined, text + ". Repeat this command when they are back");
+  remark("warning: " + text);
   return {};
 }
 
@@ -229,7 +232,8 @@ Result<void> remove_project(HerdClient& herd, const std::string& full_name, bool
       count += remove_all_of(herd, "volume", labels, with_volumes, verdict);
     for (const std::string& name : own_volumes_of(*services))
       remove_named(herd, "volume", name, verdict);
-    if (verdict) verdict = check_no_volume_is_left(herd, *services, hosts ? *hosts : HostNames());
+    if (verdict)
+      verdict = check_no_volume_is_left(herd, *services, hosts ? *hosts : HostNames(), count > 0);
   }
   count += remove_all_of(herd, "config", filter, with_volumes && verdict, verdict);
   if (verdict && count == 0)

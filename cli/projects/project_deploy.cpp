@@ -50,7 +50,7 @@ void ProjectDeploy::tell(const std::string& subject, const char* verb, const std
 Result<void> ProjectDeploy::read_herd() {
   auto away = read_herd_facts(herd_, project_.model, facts_);
   if (!away) return away.error();
-  away_ = *std::move(away);
+  facts_.away_hosts = *std::move(away);
   auto services = read_project_specs(herd_, name().full);
   if (!services) return services.error();
   unchanged_ = *std::move(services);
@@ -70,7 +70,8 @@ Result<void> ProjectDeploy::read_herd() {
                                        " if it is the same project, or choose another name");
   }
   for (const std::string& volume : known)
-    if (!away_.empty() && facts_.volumes.insert(volume).second) unseen_volumes_.insert(volume);
+    if (!facts_.away_hosts.empty() && facts_.volumes.insert(volume).second)
+      unseen_volumes_.insert(volume);
   return {};
 }
 
@@ -122,10 +123,10 @@ Result<std::vector<SeedOrder>> ProjectDeploy::seeds_for(const model::ServiceSpec
                                  is_new                ? SeedScope::new_volume
                                  : options_.overwrites ? SeedScope::all_files
                                                        : SeedScope::changes);
-    order.overwrites = options_.overwrites || (is_new && away_.empty());
+    order.overwrites = options_.overwrites || (is_new && facts_.away_hosts.empty());
     if (!order.changes.empty() && unseen_volumes_.contains(order.volume))
       return Error(errc::declined, order.shown + " has changed, and its volume may be on " +
-                                       join(away_) + ", which does not answer");
+                                       join(facts_.away_hosts) + ", which does not answer");
     if (dump_json(order.changes.manifest).size() > most_manifest_bytes)
       return Error(
           errc::too_large,
@@ -194,7 +195,11 @@ Result<model::ReleasePlan> ProjectDeploy::prepare() {
   }
   if (done) done = images_.provide(chosen_);
   if (done) done = translate();
-  return done ? send(true) : done.error();
+  auto plan = done ? send(true) : done.error();
+  if (!plan) return plan;
+  for (const std::string& key : chosen_)
+    std::ranges::copy(specs_.risks[key], std::back_inserter(plan->risks));
+  return plan;
 }
 
 Result<void> ProjectDeploy::upload(const model::ReleasePlan& plan, std::chrono::seconds timeout) {

@@ -70,8 +70,7 @@ class ProjectDeploy {
   ProjectImages images_{herd_, project_.model, files_.variables, options_.images, facts_, known_};
   StoredProjectFiles stored_{herd_};
   compose::ProjectSpecs specs_;
-  std::vector<std::string> away_;         // Hosts that do not answer.
-  std::set<std::string> unseen_volumes_;  // Those that it has had, and only these hosts may have.
+  std::set<std::string> unseen_volumes_;  // Those that it has had, and only absent hosts may have.
   bool has_told_ = false, accepts_risks_ = false;
 };
 

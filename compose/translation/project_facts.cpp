@@ -27,7 +27,7 @@ std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts
   const json limits = json_or_null(spec.label(default_limits_label));
   if (limits.is_object() && limits.size() == facts.default_limits.size())
     facts.default_limits = limits;
-  facts.container_names[spec.key] = spec.label(model::container_name_extension);
+  facts.deployed[spec.key] = spec;
   std::set<std::string> volumes;
   for (const model::TaskMount& mount : spec.volumes) {
     std::string name = mount.source;

@@ -35,7 +35,9 @@ struct ProjectFacts {
   json default_limits;  ///< NanoCPUs and MemoryBytes for containers without any of their own.
   bool links_networks = true, serves_ports = true;
 
-  std::map<std::string, std::string> container_names;  ///< Those that its services have now.
+  std::vector<std::string> away_hosts;  ///< Those that do not answer, or whose daemon is down.
+
+  std::map<std::string, model::ServiceSpec> deployed;  ///< Its services as they are now, by key.
   std::string directory;                               ///< Of the Compose file.
   std::string file_names;                              ///< See compose_files_label.
   /// By the sources of local mounts; empty where there is no such file.

@@ -10,6 +10,7 @@
 #include "compose/translation/compose_deploy.hpp"
 #include "compose/translation/compose_mounts.hpp"
 #include "compose/translation/compose_networks.hpp"
+#include "compose/translation/data_risks.hpp"
 #include "compose/translation/pre_start.hpp"
 #include "model/service_extensions.hpp"
 #include "model/spec_validation.hpp"
@@ -33,10 +34,10 @@ void drop_nulls(json& value) {
 /// The name that it would have in a cluster. It stays when another admin deploys the project.
 std::string default_container_name(const ServiceDraft& draft) {
   const std::string name = draft.key + "-1." + draft.names.project();
-  const auto present = draft.facts.container_names.find(draft.key);
-  if (present != draft.facts.container_names.end() &&
-      (present->second + ".").starts_with(name + "."))
-    return present->second;
+  const auto present = draft.facts.deployed.find(draft.key);
+  if (present != draft.facts.deployed.end() &&
+      (present->second.label(model::container_name_extension) + ".").starts_with(name + "."))
+    return present->second.label(model::container_name_extension);
   return draft.facts.user.empty() ? name : name + "." + draft.facts.user;
 }
 
@@ -157,6 +158,7 @@ Result<ProjectSpecs> specs_of_project(const json& model, const ProjectFacts& fac
   for (ServiceDraft& draft : drafts) {
     auto spec = finished(draft);
     if (!spec) return spec.error();
+    specs.risks[draft.key] = data_risks(draft.service(), model::ServiceSpec(*spec), facts);
     specs.services.push_back(*std::move(spec));
   }
   for (auto& [name, data] : bundles)

@@ -21,6 +21,7 @@ struct ProjectSpecs {
   /// What has to exist: by "networks", "volumes", "secrets" and "configs".
   std::map<std::string, std::set<std::string>> external;
   std::set<std::string> remarks;
+  std::map<std::string, std::vector<std::string>> risks;  ///< See data_risks(). By service key.
 };
 
 /// `model` is a Project's. An error names the key of the Compose file.

@@ -141,6 +141,8 @@ Result<PastedRelease> release_of_pasted_project(const PastedProject& project,
                          {"networks", specs->external["networks"]},
                          {"steps", json::array()},
                          {"remarks", specs->remarks}};
+  for (const auto& [key, risks] : specs->risks)
+    std::ranges::copy(risks, std::back_inserter(release.data_risks));
   add_preparations(project.model, *specs, facts, release);
   // The web UI offers it for the next edit.
   specs->files.push_back({"configs", names.of("compose-file"), project.text, names.labels()});

@@ -22,6 +22,7 @@ Result<PastedProject> read_pasted_project(const json& request, const trust::Quot
 struct PastedRelease {
   model::ReleaseRequest request;  ///< A dry run.
   json description;  ///< All of describe_pasted_release() that does not depend on the plan.
+  std::vector<std::string> data_risks;  ///< They are not among the risks of the herd's plan.
   std::set<std::string> missing_images;
   std::vector<json> missing_networks;  ///< The bodies that create them.
 };

@@ -79,8 +79,34 @@ def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:
     shop.swarm.tells("shop_db", "it waits for host2, which is lost and has its volumes")
     refused = shop.dockherd("down", "shop", "-v", check=False)
     assert refused.code == 1 and "the volume shop_rows was not deleted, because host2" in refused.err
+    repeated = shop.dockherd("down", "shop", "-v", check=False)
+    assert repeated.code == 1 and "no volumes were deleted on hosts that do not answer: host2" in repeated.err
     shop.swarm.herd.repair()
     until(lambda: "volume shop_rows: removed" in shop.dockherd("down", "shop", "-v").out, 60, interval=1)
+
+
+def test_an_empty_volume_is_announced_and_the_old_one_does_not_replace_it(shop: Shop) -> None:
+    def database(*constraints: str) -> dict[str, Any]:
+        return {"db": service(IDLE, volumes=["rows:/rows"], deploy={**QUICK, "placement": {"constraints": constraints}})}
+
+    shop.up(database("node.hostname==host2"))
+    shop.shell("db", "echo old > /rows/log")
+    shop.dockherd("down", "shop")
+    shop.swarm.hosts[1].off()
+    until(lambda: "host2 lost" in shop.dockherd("nodes", "--format", "{{.Host}} {{.State}}", check=False).out, 30)
+    warning = "shop_rows could be on a host that does not answer: host2"
+    assert warning in shop.up(database(), "--strict", code=1)
+    refused = shop.swarm.herd.ask("root").action("deploy", name="shop", file=json.dumps({"services": database(), "volumes": {"rows": {}}}), strict=True)
+    assert refused.status == 409 and warning in refused.text
+    assert warning in shop.up(database("node.hostname==host1"))
+    shop.shell("db", "echo new > /rows/log")
+
+    shop.swarm.herd.repair()
+    shop.up(database())
+    assert shop.shell("db", "cat /rows/log") == "new"
+    shop.dockherd("down", "shop")
+    shop.up(database())
+    assert shop.shell("db", "cat /rows/log") == "new"
 
 
 def test_a_rollback_brings_back_removed_services_and_a_pruned_network(shop: Shop) -> None:
