@@ -87,7 +87,7 @@ def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:
 
 def test_an_empty_volume_is_announced_and_the_old_one_does_not_replace_it(shop: Shop) -> None:
     def database(*constraints: str) -> dict[str, Any]:
-        return {"db": service(IDLE, volumes=["rows:/rows"], deploy={**QUICK, "placement": {"constraints": constraints}})}
+        return {"db": service(IDLE, volumes=["rows:/rows"], deploy={"placement": {"constraints": constraints}})}
 
     shop.up(database("node.hostname==host2"))
     shop.shell("db", "echo old > /rows/log")
