@@ -69,6 +69,14 @@ void add_former(VolumeGroup& group, FormerHost former) {
 
 }  // namespace
 
+std::set<std::string> recorded_as_unseen(const VolumeGroup& group, const std::string& except) {
+  std::set<std::string> hosts;
+  for (const StandbyHost& standby : group.standbys) {
+    if (standby.is_unseen && standby.host != except) hosts.insert(standby.host);
+  }
+  return hosts;
+}
+
 Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts) {
   FailoverChoice choice;
   for (const auto& [host, copy] : facts.reports) {
@@ -78,7 +86,7 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
                                     " has just handed it over, and is turning its data into a "
                                     "copy. Try again in a moment");
     if (host == group.moving_to && copy.has_containers && !facts.is_automatic)
-      return FailoverChoice{host, copy, true};
+      return FailoverChoice{host, copy, true, recorded_as_unseen(group, host)};
     if (is_usable(group, host, copy) && (facts.wanted.empty() || host == facts.wanted) &&
         copy.moment > choice.copy.moment)
       choice = {host, copy};
@@ -197,8 +205,10 @@ std::vector<std::string> missing_partners(const VolumeGroup& group, bool of_runn
 
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice) {
   std::vector<std::string> notes;
+  for (const std::string& host : choice.passed_over)
+    notes.push_back(host + " may have a newer copy, which it will keep under another name");
   if (choice.has_moved) return notes;
-  notes = missing_partners(group);
+  std::ranges::move(missing_partners(group), std::back_inserter(notes));
   for (const auto& [name, volume] : group.volumes) {
     if (!choice.copy.volumes.contains(name))
       notes.push_back("the volume " + name + " is not in the copy, and starts empty");
@@ -218,8 +228,6 @@ std::vector<std::string> failover_notes(const VolumeGroup& group, const Failover
   for (const std::string& image : choice.copy.missing_images)
     notes.push_back(choice.host + " lacks the image " + image +
                     ": its containers start only if another host or a registry has it");
-  for (const std::string& host : choice.passed_over)
-    notes.push_back(host + " may have a newer copy, which it will keep under another name");
   return notes;
 }
 

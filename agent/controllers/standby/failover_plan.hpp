@@ -37,6 +37,9 @@ struct FailoverChoice {
   std::set<std::string> passed_over = {};
 };
 
+/// The standbys that have StandbyHost::is_unseen.
+std::set<std::string> recorded_as_unseen(const VolumeGroup& group, const std::string& except);
+
 /// The newest copy. Fails when a host that has not answered may have a newer one.
 Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts& facts);
 

@@ -17,6 +17,15 @@ std::string id_of_move(const MoveRecord& record) {
   return record.id.empty() ? "volume:" + record.volumes.front() : record.id;
 }
 
+/// The standbys whose copies may have writes that `successor` does not get from this host.
+std::set<std::string> possibly_newer(const PrimaryGuard& guard, const VolumeGroup& group,
+                                     const std::string& successor) {
+  std::set<std::string> hosts = guard.unseen_standbys(group);
+  hosts.erase(successor);
+  hosts.merge(recorded_as_unseen(group, successor));
+  return hosts;
+}
+
 }  // namespace
 
 Handover::Handover(Herd& herd, VolumeBook& book, const Daemons& daemons, PrimaryGuard& guard,
@@ -139,9 +148,7 @@ asio::awaitable<Result<void>> Handover::finish_move(const MoveRecord& record) {
       co_return Error(errc::not_sent, "the record of the volume " + volume + " is not known yet");
   }
   const VolumeBook::Edit edit = [this, &record](VolumeGroup& next) {
-    std::set<std::string> unseen = guard_.unseen_standbys(next);
-    unseen.erase(record.to);
-    pass_over(next, unseen, wall_seconds(herd_));
+    pass_over(next, possibly_newer(guard_, next, record.to), wall_seconds(herd_));
     next.give_to(record.to);
     return Result<void>();
   };
@@ -183,7 +190,7 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const VolumeBook::Edit edit = [&](VolumeGroup& next) -> Result<void> {
     if (volume_names(next) != volume_names(*group) || !next.standby_on(to))
       return Error(errc::declined, "its containers have other volumes now");
-    fail_over(next, {to, {}, false, guard_.unseen_standbys(next)}, true, since);
+    fail_over(next, {to, {}, false, possibly_newer(guard_, next, to)}, true, since);
     return {};
   };
   if (!done) co_return done;

@@ -312,10 +312,12 @@ void PrimaryGuard::note_copy(const KnownGroup& group, const std::string& standby
 }
 
 std::set<std::string> PrimaryGuard::unseen_standbys(const VolumeGroup& group) const {
+  const Guarded* const guarded = find(group);
   std::set<std::string> hosts;
   for (const StandbyHost& standby : group.standbys) {
-    if (standby.is_whole && (find(group) == nullptr || !find(group)->copies.contains(standby.host)))
-      hosts.insert(standby.host);
+    const bool is_covered = guarded != nullptr && guarded->copies.contains(standby.host) &&
+                            guarded->newer_on != standby.host;
+    if (standby.is_whole && !is_covered) hosts.insert(standby.host);
   }
   return hosts;
 }

@@ -72,7 +72,7 @@ class PrimaryGuard {
   void note_copy(const KnownGroup& group, const std::string& standby, CopyContents copy);
   /// Fails when a standby has newer data than this host. The volumes then count as lost.
   asio::awaitable<Result<void>> compare_with_copies(GroupVersion group, VolumeTool& tool);
-  /// Those whose copies this agent has not compared with the volumes, and which may be newer.
+  /// Those whose copies this agent has not compared with the volumes, or has found to be newer.
   std::set<std::string> unseen_standbys(const VolumeGroup& group) const;
   /// The latest moment of any stamp or copy that this agent has seen.
   std::int64_t latest_moment(const VolumeGroup& group) const;

@@ -87,6 +87,18 @@ TEST(FailoverPlan, the_other_copies_are_kept_when_an_unseen_one_is_chosen) {
   EXPECT_THAT(choice->passed_over, testing::ElementsAre("b"));
 }
 
+TEST(FailoverPlan, an_unseen_copy_is_kept_when_a_move_has_arrived) {
+  VolumeGroup group = group_on_a();
+  group.moving_to = "b";
+  group.standbys[1].is_unseen = true;
+  FailoverFacts facts;
+  facts.reports["b"].has_containers = true;
+  const FailoverChoice choice = *choose_copy(group, facts);
+  EXPECT_THAT(failover_notes(group, choice), testing::ElementsAre(HasSubstr("c may have a newer")));
+  fail_over(group, choice, false, 7);
+  EXPECT_TRUE(!group.standby_on("c") && group.former_on("c")->has_copy);
+}
+
 TEST(FailoverPlan, a_standby_that_is_passed_over_leaves_the_group_and_keeps_its_copy) {
   VolumeGroup group = group_on_a();
   pass_over(group, {"c"}, 7);
