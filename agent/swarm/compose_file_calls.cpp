@@ -20,7 +20,8 @@ Result<ComposeFileCalls::Translation> ComposeFileCalls::translate(
   if (auto may = starter_.check_new_project(*project, caller); !may) return may.error();
   for (const auto& [name, service] : book_.services_of(*project))
     compose::keep_facts_of(service.record->spec, facts);
-  for (const auto& lost : daemons_.hosts().lost_hosts()) facts.away_hosts.push_back(lost.name);
+  for (const auto& lost : herd_.nodes.missing(herd_.listed_hosts, herd_.clock.now()))
+    facts.away_hosts.push_back(lost.hostname);
   for (const engine_api::HerdNode& node : daemons_.hosts().nodes()) {
     if (!node.daemon_up) facts.away_hosts.push_back(node.view.name);
   }

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "compose/project_loader.hpp"
 
@@ -12,27 +11,28 @@ namespace dockherd::compose {
 
 namespace {
 
-/// Those that tie its containers to one host.
-std::vector<std::string> local_volumes_of(const model::ServiceSpec& spec) {
-  std::vector<std::string> names;
-  for (const model::TaskMount& mount : spec.volumes) {
-    if (mount.is_local && !spec.settings.is_global && mount.source.find("{{") == std::string::npos)
-      names.push_back(mount.source);
+/// The volumes that tie its first container to one host, by their paths in that container.
+std::map<std::string, std::string> local_volumes_of(const model::ServiceSpec& spec) {
+  std::map<std::string, std::string> by_target;
+  const json& written = member_at(spec.task.container(), {"Mounts"});
+  for (std::size_t i = 0; i < spec.task.mounts.size() && !spec.settings.is_global; ++i) {
+    const model::TaskMount& mount = spec.task.mounts[i];
+    const std::string name = volume_of_first_slot(mount.source);
+    if (mount.is_named_volume() && mount.is_local && name.find("{{") == std::string::npos)
+      by_target[find_text(written.at(i), "Target")] = name;
   }
-  return names;
+  return by_target;
 }
 
-/// The herd knows the host of a volume that a deployed service mounts, and waits for that host.
-std::vector<std::string> new_volumes_of(const model::ServiceSpec& wanted,
-                                        const ProjectFacts& facts) {
-  std::vector<std::string> names = local_volumes_of(wanted);
-  std::erase_if(names, [&facts](const std::string& name) {
-    const auto mounts_it = [&name](const auto& each) {
-      return contains(local_volumes_of(each.second), name);
-    };
-    return facts.volumes.contains(name) || std::ranges::any_of(facts.deployed, mounts_it);
-  });
-  return names;
+/// The herd knows the host of a volume that a deployed service mounts, even while that is away.
+bool is_new_volume(const std::string& name, const ProjectFacts& facts) {
+  const auto is_it = [&name](const model::TaskMount& mount) {
+    return volume_of_first_slot(mount.source) == name;
+  };
+  return !facts.volumes.contains(name) &&
+         std::ranges::none_of(facts.deployed, [&is_it](const auto& each) {
+           return std::ranges::any_of(each.second.volumes, is_it);
+         });
 }
 
 /// Files beside the Compose file that the deployed service has, and that are not there now.
@@ -58,21 +58,22 @@ std::vector<std::string> missing_files_of(const json& service, const model::Serv
 std::vector<std::string> data_risks(const json& service, const model::ServiceSpec& wanted,
                                     const ProjectFacts& facts) {
   std::vector<std::string> risks;
-  const std::vector<std::string> added = new_volumes_of(wanted, facts);
-  if (!added.empty() && !facts.away_hosts.empty())
-    risks.push_back(fmt::format(
-        "{} may start with an empty volume, because {} could be on a host that does not answer: {}",
-        wanted.key, join(added), shortened(join(facts.away_hosts), 200)));
-  const auto deployed = facts.deployed.find(wanted.key);
-  if (deployed == facts.deployed.end()) return risks;
-
-  const std::vector<std::string> mounted = local_volumes_of(wanted);
-  std::vector<std::string> dropped = local_volumes_of(deployed->second);
-  std::erase_if(dropped, [&mounted](const std::string& name) { return contains(mounted, name); });
-  if (!added.empty() && !dropped.empty())
-    risks.push_back(fmt::format("{} gets the new volume {}, and no longer sees the data in {}",
-                                wanted.key, join(added), join(dropped)));
-  for (const std::string& path : missing_files_of(service, deployed->second, wanted, facts))
+  const auto found = facts.deployed.find(wanted.key);
+  const model::ServiceSpec none, &deployed = found == facts.deployed.end() ? none : found->second;
+  const auto before = local_volumes_of(deployed);
+  for (const auto& [target, name] : local_volumes_of(wanted)) {
+    if (!is_new_volume(name, facts)) continue;
+    if (before.contains(target) && facts.volumes.contains(before.at(target))) {
+      risks.push_back(fmt::format("{} gets the new volume {}, and no longer sees the data in {}",
+                                  wanted.key, name, before.at(target)));
+    } else if (!facts.away_hosts.empty()) {
+      risks.push_back(
+          fmt::format("{} may start with an empty volume, because {} could be on a host that does "
+                      "not answer: {}",
+                      wanted.key, name, shortened(join(facts.away_hosts), 200)));
+    }
+  }
+  for (const std::string& path : missing_files_of(service, deployed, wanted, facts))
     risks.push_back(fmt::format("{} does not exist here, so {} gets an empty folder in its place",
                                 path, wanted.key));
   return risks;

@@ -22,6 +22,12 @@ ProjectImage project_image(std::string name, const json& inspection) {
   return image;
 }
 
+std::string volume_of_first_slot(std::string name) {
+  if (const std::size_t slot = name.find("{{.Task.Slot}}"); slot != name.npos)
+    name.replace(slot, name.npos, "1");
+  return name;
+}
+
 std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts& facts) {
   // Otherwise one more replica would replace the containers of all other services.
   const json limits = json_or_null(spec.label(default_limits_label));
@@ -30,9 +36,7 @@ std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts
   facts.deployed[spec.key] = spec;
   std::set<std::string> volumes;
   for (const model::TaskMount& mount : spec.volumes) {
-    std::string name = mount.source;
-    if (const std::size_t slot = name.find("{{.Task.Slot}}"); slot != name.npos)
-      name.replace(slot, name.npos, "1");
+    std::string name = volume_of_first_slot(mount.source);
     if (mount.is_one_file) facts.volumes_of_one_file.insert(name);
     volumes.insert(std::move(name));
   }

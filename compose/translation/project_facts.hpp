@@ -56,6 +56,9 @@ inline constexpr const char* default_limits_label = "dockherd.project.default-li
 /// On a service: the name of the project's folder.
 inline constexpr const char* project_folder_label = "com.docker.compose.project.working_dir";
 
+/// Fills in the placeholder of a volume that each replica has for itself.
+std::string volume_of_first_slot(std::string name);
+
 /// Takes from a service that the project has what must not change by itself. Returns the volumes
 /// that it mounts.
 std::set<std::string> keep_facts_of(const model::ServiceSpec& spec, ProjectFacts& facts);

@@ -23,8 +23,9 @@ class DataRisks : public testing::Test {
   std::vector<std::string> risks_of(const std::string& mounts) const {
     return db_with(mounts).risks["db"];
   }
-  void deploy(const std::string& mounts) {
-    keep_facts_of(model::ServiceSpec(db_with(mounts).services.front()), facts);
+  /// Returns the volumes that it mounts.
+  std::set<std::string> deploy(const std::string& mounts) {
+    return keep_facts_of(model::ServiceSpec(db_with(mounts).services.front()), facts);
   }
 
   ProjectFacts facts;
@@ -48,12 +49,20 @@ TEST_F(DataRisks, leave_out_a_volume_whose_service_waits_for_its_host) {
 
 TEST_F(DataRisks, include_a_renamed_volume_but_not_an_added_or_a_prepared_one) {
   deploy("'rows:/rows'");
+  facts.volumes = {"shop_rows"};
   EXPECT_THAT(
       risks_of("'rowz:/rows'"),
       ElementsAre("db gets the new volume shop_rowz, and no longer sees the data in shop_rows"));
   EXPECT_THAT(risks_of("'rows:/rows', 'rowz:/more'"), IsEmpty());
-  facts.volumes = {"shop_rowz"};
+  EXPECT_THAT(risks_of("'rowz:/more'"), IsEmpty());
+  facts.volumes.insert("shop_rowz");
   EXPECT_THAT(risks_of("'rowz:/rows'"), IsEmpty());
+}
+
+TEST_F(DataRisks, include_a_named_volume_in_the_place_of_an_anonymous_one) {
+  facts.volumes = deploy("/rows");
+  EXPECT_THAT(risks_of("/rows"), IsEmpty());
+  EXPECT_THAT(risks_of("'rows:/rows'"), ElementsAre(HasSubstr("gets the new volume shop_rows")));
 }
 
 TEST_F(DataRisks, include_a_missing_folder_only_if_the_service_has_files_from_it) {
