@@ -88,19 +88,23 @@ void place_unused(DataPlaces& found, const Places& holders, bool has_label,
   if (found.is_empty) found.places.push_back(home);
 }
 
+/// The host of the volume that was created last. If that is not known, the same host each time.
+std::string presumed_home(const std::string& volume, const Places& holders,
+                          std::span<const HostFacts> hosts) {
+  std::map<std::string, std::vector<std::string>> by_time;
+  for (const std::size_t holder : holders)
+    by_time[hosts[holder].volumes.at(volume).home.chosen_when].push_back(hosts[holder].name);
+  return home_among(by_time.rbegin()->second, volume);
+}
+
 DataPlaces places_of_volume(const std::string& volume, const Places& holders, const Places& users,
                             std::span<const HostFacts> hosts) {
   DataPlaces found;
   found.name = volume;
   VolumeHome home;
-  std::vector<std::string> names;
-  for (const std::size_t holder : holders) {
-    home.take_newer(hosts[holder].volumes.at(volume).home);
-    names.push_back(hosts[holder].name);
-  }
+  for (const std::size_t holder : holders) home.take_newer(hosts[holder].volumes.at(volume).home);
   found.is_only = holders.size() == 1 && home.host.empty();
-  // When no home was chosen, this gives the same host each time.
-  found.home = home.host.empty() ? home_among(names, volume) : home.host;
+  found.home = home.host.empty() ? presumed_home(volume, holders, hosts) : home.host;
   found.places =
       places_with(hosts, [&found](const HostFacts& host) { return host.name == found.home; });
   if (found.is_only) return found;
@@ -197,8 +201,8 @@ std::vector<std::string> data_warnings(const CreateRules& rules, std::span<const
                           "since. Choose one with: dockherd volume keep HOST/" +
                           data.name);
     if (const auto rivals = rivals_for(data.name, hosts); is_here && rivals.size() > 1)
-      sentences.push_back("volume " + data.name + " has different contents on " + join(rivals) +
-                          ", and the container gets those on " + host +
+      sentences.push_back("volume " + data.name + " has data on " + join(rivals) +
+                          ", and the container gets the data on " + host +
                           ". Choose one with: dockherd volume keep HOST/" + data.name);
     if (is_here || data.is_empty) continue;
     sentences.push_back(data.sentence(hosts) + ": on " + host +

@@ -11,6 +11,11 @@
 
 namespace dockherd::placement {
 
+/// On a volume that Docker has created for a task: when that was, in the format of a home's time. A
+/// host that was away may return with an older volume of the same name, and neither has a home.
+/// Facts have it as the time of a home without a host.
+inline constexpr std::string_view created_label = "dockherd.created";
+
 struct DataPlaces {
   std::string name;  ///< Of the volume, or the folder's path.
   bool is_folder = false;

@@ -14,6 +14,7 @@
 #include "engine_api/herd/herd_calls.hpp"
 #include "engine_api/herd/host_facts.hpp"
 #include "engine_api/volumes/volume_contents.hpp"
+#include "placement/data_places.hpp"
 #include "placement/volume_home.hpp"
 
 namespace dockherd::engine_api {
@@ -87,6 +88,8 @@ void take_volume(placement::HostFacts& host, const json& volume) {
   auto labels = labels_in(member_at(volume, {"Labels"}));
   known.project = labels[std::string(placement::project_label)];
   known.home = placement::read_home(labels[std::string(placement::home_label)]);
+  if (known.home.host.empty())
+    known.home.chosen_when = labels[std::string(placement::created_label)];
 }
 
 /// Asks all hosts for lists and puts what is in them into the hosts' facts.

@@ -3,13 +3,14 @@
 #include <algorithm>
 
 #include "base/contains.hpp"
+#include "base/event_time.hpp"
 #include "base/json_path.hpp"
+#include "placement/data_places.hpp"
 
 namespace dockherd::agent {
 
 void label_new_volumes(json& body, const std::vector<std::string>& volumes,
-                       std::span<const placement::HostFacts> hosts,
-                       const placement::VolumeHome& home) {
+                       std::span<const placement::HostFacts> hosts, WallTime now) {
   if (!member_at(body, {"HostConfig", "Mounts"}).is_array()) return;
   for (json& mount : body["HostConfig"]["Mounts"]) {
     const std::string name = find_text(mount, "Source");
@@ -17,7 +18,8 @@ void label_new_volumes(json& body, const std::vector<std::string>& volumes,
       return host.volumes.contains(name);
     };
     if (contains(volumes, name) && std::ranges::none_of(hosts, has_it))
-      mount["VolumeOptions"]["Labels"].emplace(placement::home_label, home.label());
+      mount["VolumeOptions"]["Labels"][std::string(placement::created_label)] =
+          event_time_text(std::chrono::nanoseconds(now.time_since_epoch()).count());
   }
 }
 

@@ -1,21 +1,17 @@
-// Gives a home to the volumes that Docker creates for a task. Pure.
-//
-// A host that was away may return with an older volume of the same name. The home's time then says
-// which of the two is current, even after the service has been removed.
+// Labels the volumes that Docker creates for a task with the time, so that placement can tell them
+// from older ones of the same name. Pure.
 #pragma once
 
 #include <span>
 
+#include "base/clock.hpp"
 #include "base/json_reader.hpp"
 #include "placement/placement_filter.hpp"
-#include "placement/volume_home.hpp"
 
 namespace dockherd::agent {
 
-/// Adds the label to the mounts of those `volumes` that none of the hosts has. A home that the user
-/// has chosen stays.
+/// Adds placement::created_label to the mounts of those `volumes` that none of the hosts has.
 void label_new_volumes(json& body, const std::vector<std::string>& volumes,
-                       std::span<const placement::HostFacts> hosts,
-                       const placement::VolumeHome& home);
+                       std::span<const placement::HostFacts> hosts, WallTime now);
 
 }  // namespace dockherd::agent

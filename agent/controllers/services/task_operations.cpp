@@ -12,7 +12,6 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 #include "base/contains.hpp"
-#include "base/event_time.hpp"
 #include "base/move_names.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
@@ -257,9 +256,7 @@ asio::awaitable<Result<void>> TaskOperations::create(const TaskOrder& order,
   CreateOneAction action;
   action.name = service.name_of(order.task).append(order.task.starts_first ? starting_suffix : "");
   action.body = body_for(order);
-  const std::chrono::nanoseconds now = herd_.clock.wall_now().time_since_epoch();
-  label_new_volumes(action.body, choice->rules.volumes, choice->facts,
-                    {herd_.settings.hostname, event_time_text(now.count())});
+  label_new_volumes(action.body, choice->rules.volumes, choice->facts, herd_.clock.wall_now());
   // A singleton's lease may end while it is being created, so its start is a step of its own.
   action.start = !order.settings.is_one_off && !order.settings.is_singleton;
   action.was_accepted = !revision.checks_owners;

@@ -60,7 +60,23 @@ TEST_F(PlacesOfData, are_named_when_no_home_says_which_of_them_counts) {
   for (HostFacts& host : hosts) host.volumes["rows"].home = {};
   const std::string& chosen = hosts[filter_hosts(rules, hosts).fitting.front()].name;
   EXPECT_THAT(data_warnings(rules, hosts, chosen),
-              testing::Contains(testing::HasSubstr("rows has different contents on h2, h3")));
+              testing::Contains(testing::HasSubstr("rows has data on h2, h3")));
+}
+
+TEST_F(PlacesOfData, are_those_of_the_newest_volume_with_data_when_none_has_a_home) {
+  const CreateRules rules = rules_with("rows", "A=1");
+  for (std::size_t newest = 0; newest < hosts.size(); ++newest) {
+    for (HostFacts& host : hosts) {
+      host.volumes["rows"].home = {};
+      host.volumes["rows"].has_data = true;
+    }
+    const std::size_t older = (newest + 1) % hosts.size();
+    hosts[older].volumes["rows"].home.chosen_when = "1";
+    hosts[newest].volumes["rows"].home.chosen_when = "2";
+    EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(newest));
+    put_data_on(older);
+    EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(older));
+  }
 }
 
 TEST_F(PlacesOfData, are_waited_for_while_their_host_is_away) {
