@@ -97,6 +97,7 @@ std::optional<int> ContainerCommand::act_on_named_services(HerdClient& herd) {
       remark("--time and --signal do not apply to services: set stop_grace_period and stop_signal");
     code = std::max(code.value_or(exit_code::done),
                     run_service_action(herd, *action_.for_services, std::move(target)));
+    if (code == exit_code::interrupted) break;
   }
   return code;
 }
@@ -104,7 +105,7 @@ std::optional<int> ContainerCommand::act_on_named_services(HerdClient& herd) {
 int ContainerCommand::ask(HerdClient& herd) {
   const std::optional<int> of_services = act_on_named_services(herd);
   const int code = of_services.value_or(exit_code::done);
-  if (of_services && selection_.references.empty()) return code;
+  if (code == exit_code::interrupted || (of_services && selection_.references.empty())) return code;
   selection_.references = with_services_resolved(herd, selection_.references);
   const auto selection = selection_of(selection_);
   if (!selection) return complain(selection.error());

@@ -10,6 +10,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/output/time_text.hpp"
 #include "cli/projects/service_target.hpp"
 
 namespace dockherd::cli {
@@ -99,7 +100,8 @@ void WaitCommand::declare_own(CLI::App& app) {
       ->check(CLI::IsMember({"running", "healthy", "exited"}).description(""))
       ->capture_default_str();
   app.add_option("--timeout", timeout_seconds_, "give up after this time, with exit code 124")
-      ->type_name("SECONDS");
+      ->type_name("SECONDS")
+      ->transform(in_seconds);
   add_selection_options(app, selection_);
 }
 

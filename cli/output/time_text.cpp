@@ -46,6 +46,12 @@ Result<std::int64_t> read_moment(std::string_view flag, const std::string& text,
                                       text + "\"");
 }
 
+std::string in_seconds(const std::string& text) {
+  const auto duration = duration_of(text);
+  if (!duration) return text;
+  return std::to_string(std::chrono::ceil<std::chrono::seconds>(*duration).count());
+}
+
 std::string local_time_text(std::int64_t nano) {
   const std::time_t seconds = nano / nanos_per_second;
   std::tm fields{};

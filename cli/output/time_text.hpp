@@ -23,6 +23,10 @@ std::optional<std::int64_t> read_timestamp(std::string_view text);
 Result<std::int64_t> read_moment(std::string_view flag, const std::string& text,
                                  std::int64_t now_nano);
 
+/// For options that take seconds: turns a duration such as "10m" into whole seconds, rounded up.
+/// Other text stays as it is.
+std::string in_seconds(const std::string& text);
+
 /// "2026-11-21T02:06:10.203+00:00", in this machine's time zone.
 std::string local_time_text(std::int64_t nano);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/split.hpp"
+#include "cli/herd/interrupt.hpp"
 #include "cli/output/command.hpp"
 #include "cli/output/complaint.hpp"
 
@@ -145,6 +146,14 @@ class ProjectWatch {
   std::map<std::string, std::set<std::string>> shown_lines_;
 };
 
+int stop_waiting(const ProjectWait& wait) {
+  const std::string& name = wait.project.shown;
+  std::string text = "stopped waiting, but the herd continues: see \"dockherd ls " + name + "\"";
+  if (wait.release != 0 && !wait.expects_rollback)
+    text += ", or cancel the release with \"dockherd rollback " + name + "\"";
+  return complain(text, exit_code::interrupted);
+}
+
 }  // namespace
 
 void print_failure(const model::ReleaseFailure& failure) {
@@ -154,10 +163,12 @@ void print_failure(const model::ReleaseFailure& failure) {
 }
 
 int wait_for_project(HerdClient& herd, const ProjectWait& wait) {
+  const InterruptWatch interrupt;
   ProjectWatch watch(wait);
   const auto began = std::chrono::steady_clock::now();
   for (auto answered = began;; herd.pause(project_poll_interval)) {
     const auto status = read_project_status(herd, wait.project);
+    if (interrupted()) return stop_waiting(wait);
     const auto now = std::chrono::steady_clock::now();
     if (status) {
       answered = now;

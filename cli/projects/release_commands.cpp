@@ -99,7 +99,9 @@ class RollbackCommand final : public ReleaseCommand {
  protected:
   void declare_own(CLI::App& app) override {
     declare_arguments(app, "the release to go back to (default: the previous one)");
-    app.add_option("--timeout", seconds_, "how long to wait (default: 600)")->type_name("SECONDS");
+    app.add_option("--timeout", seconds_, "how long to wait (default: 600)")
+        ->type_name("SECONDS")
+        ->transform(in_seconds);
     risks_.declare(app, "another project's route");
   }
 

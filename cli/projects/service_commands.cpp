@@ -50,6 +50,7 @@ class ScaleCommand final : public HerdCommand {
       ProjectWait wait{target.project};
       wait.services = {target.services.front().name()};
       if (!detaches_) code = std::max(code, wait_for_project(herd, wait));
+      if (code == exit_code::interrupted) break;
     }
     return code;
   }

@@ -8,6 +8,7 @@
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/terminal.hpp"
+#include "cli/output/time_text.hpp"
 #include "cli/projects/project_wait.hpp"
 #include "cli/work/action_commands.hpp"
 
@@ -54,7 +55,9 @@ void remark_on_new(const json& cluster) {
 
 void ClusterWait::declare(CLI::App& command) {
   command.add_flag("--wait", waits, "wait until everything is ready, or report what is missing");
-  command.add_option("--timeout", seconds, "how long to wait (default: 600)")->type_name("SECONDS");
+  command.add_option("--timeout", seconds, "how long to wait (default: 600)")
+      ->type_name("SECONDS")
+      ->transform(in_seconds);
 }
 
 int ClusterWait::tell(HerdClient& herd, const json& answer) const {

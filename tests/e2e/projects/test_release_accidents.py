@@ -1,6 +1,7 @@
 """Renamed services, commands that meet a release in progress, and rollbacks after a cleanup."""
 
 import json
+import signal
 from typing import Any
 
 import pytest
@@ -71,6 +72,17 @@ def test_commands_wait_for_a_release_and_repeat_no_migration(shop: Shop) -> None
             assert [each.outcome().code for each in (deploy, scale, restart)] == [1, 0, 0]
     shop.swarm.runs_on("shop_web", "*", "*")
     assert shop.shell("db", "cat /rows/log").split() == ["1"]
+
+
+def test_ctrl_c_says_that_the_release_continues_and_how_to_cancel_it(shop: Shop) -> None:
+    shop.up({"web": service(IDLE, environment={"RELEASE": "1"})})
+    unhealthy = {"web": service(IDLE, environment={"RELEASE": "2"}, healthcheck={"test": "false", "interval": "1s"})}
+    with shop.dockherd.begin("up", "--timeout", "10m", shop.write(unhealthy)) as deploy:
+        deploy.expect("its health check has not passed yet").signal(signal.SIGINT)
+        deploy.expect('cancel the release with "dockherd rollback shop"')
+        assert deploy.wait() == 130
+    shop.dockherd("rollback", "shop")
+    assert shop.shell("web", "echo $RELEASE") == "1"
 
 
 def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:

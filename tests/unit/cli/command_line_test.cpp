@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/version.hpp"
+#include "cli/output/time_text.hpp"
 #include "tests/unit/cli/typed.hpp"
 
 using namespace dockherd::cli;
@@ -114,6 +115,15 @@ TEST(CommandLine, kill_takes_the_number_of_a_signal_as_for_processes) {
   ready({"kill", "-9", "web"});
   const PrintAndExit refused = printed({"kill", "-9", "--tim", "web"});
   EXPECT_THAT(refused.text, HasSubstr("unknown option --tim"));
+}
+
+TEST(CommandLine, a_timeout_may_be_a_duration) {
+  EXPECT_NE(ready({"up", "--timeout", "25s"}), nullptr);
+  EXPECT_NE(ready({"rollback", "--timeout", "1h30m"}), nullptr);
+  EXPECT_NE(ready({"wait", "--timeout", "2m", "web"}), nullptr);
+  EXPECT_THAT(printed({"up", "--timeout", "soon"}).text, HasSubstr("must be a number"));
+  EXPECT_EQ(in_seconds("1m500ms"), "61");
+  EXPECT_EQ(in_seconds("0.5"), "0.5");
 }
 
 TEST(CommandLine, a_number_that_is_none_is_shown_with_its_option) {
