@@ -6,8 +6,8 @@ namespace {
 
 volatile std::sig_atomic_t came = 0;
 
-void note_signal(int /*number*/) {
-  came = 1;
+void note_signal(int number) {
+  came = number;
 }
 
 }  // namespace
@@ -29,6 +29,10 @@ InterruptWatch::~InterruptWatch() {
 
 bool interrupted() {
   return came != 0;
+}
+
+void end_by_that_signal() {
+  std::raise(came);
 }
 
 }  // namespace dockherd::cli

@@ -21,4 +21,8 @@ class InterruptWatch {
 /// Whether one of these signals has arrived since the last watch began.
 bool interrupted();
 
+/// After interrupted(): a shell stops its script only if a program was ended by the signal itself.
+/// Returns in a container's first process, which ignores it.
+void end_by_that_signal();
+
 }  // namespace dockherd::cli

@@ -34,6 +34,7 @@ class ProjectWatch {
     if (created_.value_or(release->created) != release->created)
       return complain("the project was removed meanwhile", exit_code::failed);
     created_ = release->created;
+    is_in_progress_ = release->is_in_progress();
     show_release(*release);
     if (wait_.detaches && release->is_written && release->failures.empty()) return exit_code::done;
     if (release->is_in_progress()) {
@@ -55,6 +56,11 @@ class ProjectWatch {
     if (release + 1 == status.releases.end()) return judge_services(status.services, elapsed);
     print_progress(fmt::format("release {} has begun since", status.releases.back().number));
     return exit_code::done;
+  }
+
+  /// False once the release has failed, because a rollback may then go back one release too far.
+  bool can_be_canceled() const {
+    return is_in_progress_ && shown_failures_ == 0 && !wait_.expects_rollback;
   }
 
  private:
@@ -141,17 +147,19 @@ class ProjectWatch {
   std::optional<std::int64_t> created_;  // Tells the release from a later one with its number.
   std::optional<ReleaseState> state_;
   std::chrono::nanoseconds written_at_{};
-  bool has_hinted_ = false;
+  bool has_hinted_ = false, is_in_progress_ = false;
   std::size_t shown_failures_ = 0;
   std::map<std::string, std::set<std::string>> shown_lines_;
 };
 
-int stop_waiting(const ProjectWait& wait) {
+int stop_waiting(const ProjectWait& wait, bool can_be_canceled) {
   const std::string& name = wait.project.shown;
-  std::string text = "stopped waiting, but the herd continues: see \"dockherd ls " + name + "\"";
-  if (wait.release != 0 && !wait.expects_rollback)
-    text += ", or cancel the release with \"dockherd rollback " + name + "\"";
-  return complain(text, exit_code::interrupted);
+  remark("dockherd: stopped waiting, but the herd continues: see \"dockherd ls " + name + "\"");
+  if (can_be_canceled)
+    remark(fmt::format("while release {} is in progress, \"dockherd rollback {}\" cancels it",
+                       wait.release, name));
+  end_by_that_signal();
+  return exit_code::interrupted;
 }
 
 }  // namespace
@@ -168,7 +176,7 @@ int wait_for_project(HerdClient& herd, const ProjectWait& wait) {
   const auto began = std::chrono::steady_clock::now();
   for (auto answered = began;; herd.pause(project_poll_interval)) {
     const auto status = read_project_status(herd, wait.project);
-    if (interrupted()) return stop_waiting(wait);
+    if (interrupted()) return stop_waiting(wait, watch.can_be_canceled());
     const auto now = std::chrono::steady_clock::now();
     if (status) {
       answered = now;

@@ -79,8 +79,8 @@ def test_ctrl_c_says_that_the_release_continues_and_how_to_cancel_it(shop: Shop)
     unhealthy = {"web": service(IDLE, environment={"RELEASE": "2"}, healthcheck={"test": "false", "interval": "1s"})}
     with shop.dockherd.begin("up", "--timeout", "10m", shop.write(unhealthy)) as deploy:
         deploy.expect("its health check has not passed yet").signal(signal.SIGINT)
-        deploy.expect('cancel the release with "dockherd rollback shop"')
-        assert deploy.wait() == 130
+        deploy.expect('"dockherd rollback shop" cancels it')
+        assert deploy.wait() == -signal.SIGINT  # Otherwise a shell would continue its script.
     shop.dockherd("rollback", "shop")
     assert shop.shell("web", "echo $RELEASE") == "1"
 
