@@ -88,6 +88,20 @@ void place_unused(DataPlaces& found, const Places& holders, bool has_label,
   if (found.is_empty) found.places.push_back(home);
 }
 
+/// Empty if it has none, or if a task got a new volume of that name while the home was away.
+VolumeHome current_home(const std::string& volume, std::span<const HostFacts> hosts) {
+  VolumeHome home;
+  std::string last_created;
+  for (const HostFacts& host : hosts) {
+    const auto found = host.volumes.find(volume);
+    if (found == host.volumes.end()) continue;
+    const VolumeHome& own = found->second.home;
+    home.take_newer(own);
+    if (own.host.empty()) last_created = std::max(last_created, own.chosen_when);
+  }
+  return last_created > home.chosen_when ? VolumeHome() : home;
+}
+
 /// The host of the volume that was created last. If that is not known, the same host each time.
 std::string presumed_home(const std::string& volume, const Places& holders,
                           std::span<const HostFacts> hosts) {
@@ -101,8 +115,7 @@ DataPlaces places_of_volume(const std::string& volume, const Places& holders, co
                             std::span<const HostFacts> hosts) {
   DataPlaces found;
   found.name = volume;
-  VolumeHome home;
-  for (const std::size_t holder : holders) home.take_newer(hosts[holder].volumes.at(volume).home);
+  const VolumeHome home = current_home(volume, hosts);
   found.is_only = holders.size() == 1 && home.host.empty();
   found.home = home.host.empty() ? presumed_home(volume, holders, hosts) : home.host;
   found.places =
@@ -119,12 +132,11 @@ DataPlaces places_of_volume(const std::string& volume, const Places& holders, co
 /// The hosts that have data in a volume, unless a home or a container says which of them counts.
 std::vector<std::string> rivals_for(const std::string& volume, std::span<const HostFacts> hosts) {
   if (!VolumeUsers({volume}, hosts).of(volume).empty()) return {};
+  if (!current_home(volume, hosts).host.empty()) return {};
   std::vector<std::string> names;
   for (const HostFacts& host : hosts) {
     const auto found = host.volumes.find(volume);
-    if (found == host.volumes.end()) continue;
-    if (!found->second.home.host.empty()) return {};
-    if (found->second.has_data == true) names.push_back(host.name);
+    if (found != host.volumes.end() && found->second.has_data == true) names.push_back(host.name);
   }
   return names;
 }

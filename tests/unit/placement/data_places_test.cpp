@@ -79,6 +79,18 @@ TEST_F(PlacesOfData, are_those_of_the_newest_volume_with_data_when_none_has_a_ho
   }
 }
 
+TEST_F(PlacesOfData, are_those_of_a_volume_that_was_created_after_the_home_was_chosen) {
+  const CreateRules rules = rules_with("rows", "A=1");
+  hosts[0].volumes.clear();
+  hosts[1].volumes["rows"].has_data = hosts[2].volumes["rows"].has_data = true;
+  hosts[2].volumes["rows"].home = {"", "2"};
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(2));
+  EXPECT_THAT(data_warnings(rules, hosts, "h3"),
+              testing::Contains(testing::HasSubstr("rows has data on h2, h3")));
+  hosts[1].volumes["rows"].home = {"h2", "3"};
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(1));
+}
+
 TEST_F(PlacesOfData, are_waited_for_while_their_host_is_away) {
   hosts.erase(hosts.begin() + 1);
   EXPECT_THAT(filter_hosts(rules_with("rows", "constraint:node==~h1"), hosts).fitting, IsEmpty());
