@@ -11,9 +11,11 @@ namespace dockherd::compose {
 
 namespace {
 
+using VolumesByTarget = std::map<std::string, std::string>;
+
 /// The volumes that tie its first container to one host, by their paths in that container.
-std::map<std::string, std::string> local_volumes_of(const model::ServiceSpec& spec) {
-  std::map<std::string, std::string> by_target;
+VolumesByTarget local_volumes_of(const model::ServiceSpec& spec) {
+  VolumesByTarget by_target;
   const json& written = member_at(spec.task.container(), {"Mounts"});
   for (std::size_t i = 0; i < spec.task.mounts.size() && !spec.settings.is_global; ++i) {
     const model::TaskMount& mount = spec.task.mounts[i];
@@ -33,6 +35,19 @@ bool is_new_volume(const std::string& name, const ProjectFacts& facts) {
          std::ranges::none_of(facts.deployed, [&is_it](const auto& each) {
            return std::ranges::any_of(each.second.volumes, is_it);
          });
+}
+
+/// The volume that was mounted at `target`. Otherwise one that was mounted above or below it and is
+/// no longer mounted. Empty if there is none.
+std::string replaced_volume(const std::string& target, const VolumesByTarget& before,
+                            const VolumesByTarget& after) {
+  if (before.contains(target)) return before.at(target);
+  for (const auto& [path, name] : before) {
+    const bool is_nested = path.starts_with(target + "/") || target.starts_with(path + "/");
+    if (is_nested && std::ranges::count(after, name, &VolumesByTarget::value_type::second) == 0)
+      return name;
+  }
+  return "";
 }
 
 /// Files beside the Compose file that the deployed service has, and that are not there now.
@@ -60,12 +75,13 @@ std::vector<std::string> data_risks(const json& service, const model::ServiceSpe
   std::vector<std::string> risks;
   const auto found = facts.deployed.find(wanted.key);
   const model::ServiceSpec none, &deployed = found == facts.deployed.end() ? none : found->second;
-  const auto before = local_volumes_of(deployed);
-  for (const auto& [target, name] : local_volumes_of(wanted)) {
+  const VolumesByTarget before = local_volumes_of(deployed), after = local_volumes_of(wanted);
+  for (const auto& [target, name] : after) {
     if (!is_new_volume(name, facts)) continue;
-    if (before.contains(target) && facts.volumes.contains(before.at(target))) {
+    const std::string replaced = replaced_volume(target, before, after);
+    if (!replaced.empty() && (facts.volumes.contains(replaced) || !facts.away_hosts.empty())) {
       risks.push_back(fmt::format("{} gets the new volume {}, and no longer sees the data in {}",
-                                  wanted.key, name, before.at(target)));
+                                  wanted.key, name, replaced));
     } else if (!facts.away_hosts.empty()) {
       risks.push_back(
           fmt::format("{} may start with an empty volume, because {} could be on a host that does "

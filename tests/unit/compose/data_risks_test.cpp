@@ -59,6 +59,20 @@ TEST_F(DataRisks, include_a_renamed_volume_but_not_an_added_or_a_prepared_one) {
   EXPECT_THAT(risks_of("'rowz:/rows'"), IsEmpty());
 }
 
+TEST_F(DataRisks, include_a_renamed_volume_whose_target_has_moved_up_or_down) {
+  facts.volumes = deploy("'rows:/db/data'");
+  for (const char* mounts : {"'rowz:/db'", "'rowz:/db/data/18'"})
+    EXPECT_THAT(risks_of(mounts), ElementsAre(HasSubstr("no longer sees the data in shop_rows")));
+  EXPECT_THAT(risks_of("'rows:/db/data', 'rowz:/db'"), IsEmpty());
+  EXPECT_THAT(risks_of("'rowz:/db/database'"), IsEmpty());
+}
+
+TEST_F(DataRisks, include_a_renamed_volume_whose_host_is_away) {
+  deploy("'rows:/rows'");
+  facts.away_hosts = {"h2"};
+  EXPECT_THAT(risks_of("'rowz:/rows'"), ElementsAre(HasSubstr("no longer sees the data")));
+}
+
 TEST_F(DataRisks, include_a_named_volume_in_the_place_of_an_anonymous_one) {
   facts.volumes = deploy("/rows");
   EXPECT_THAT(risks_of("/rows"), IsEmpty());
