@@ -22,7 +22,7 @@ set(pure
          compose/translation/compose_mounts.cpp compose/translation/compose_networks.cpp compose/translation/local_mounts.cpp
          compose/translation/data_risks.cpp compose/translation/project_facts.cpp
          compose/translation/pre_start.cpp compose/translation/project_names.cpp compose/translation/project_specs.cpp
-         model/constraints.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
+         model/constraints.cpp model/default_limits.cpp model/file_bundle.cpp model/placeholders.cpp model/service_extensions.cpp
          model/port_config.cpp model/task_spec.cpp model/route_options.cpp model/served_container.cpp model/service_settings.cpp model/service_spec.cpp model/spec_validation.cpp model/spec_shapes.cpp
          compose/cluster_file.cpp compose/document.cpp compose/merge.cpp compose/project_checks.cpp compose/project_defaults.cpp
          compose/project_files.cpp compose/project_loader.cpp compose/schema.cpp compose/short_syntax.cpp compose/variables.cpp
