@@ -13,7 +13,7 @@ from machine import System
 
 BARE = ("systemd-sysv", "dbus", "openssh-server", "sudo", "iproute2", "procps", "curl")
 # What is installed later, with all that it needs.
-AVAILABLE = ("docker.io", "haproxy", "lego", "restic", "nftables", "wireguard-tools", "wireguard-go", "libczmq4", "libsqlite3-0", "libzmq5", "netbase",
+AVAILABLE = ("needrestart", "docker.io", "haproxy", "lego", "restic", "nftables", "wireguard-tools", "wireguard-go", "libczmq4", "libsqlite3-0", "libzmq5", "netbase",
              "ca-certificates", "openssl", "ufw", "firewalld", "busybox-static", "bind9-dnsutils")
 # $1: the system, $2: the archive to be written; the others are packages.
 STOCK = """
