@@ -11,7 +11,9 @@ namespace dockherd::placement {
 
 void VolumeHome::take_newer(VolumeHome other) {
   if (other.host.empty()) return;
-  if (host.empty() || other.chosen_when > chosen_when) *this = std::move(other);
+  // Without a host, the time is that of the volume's creation, which outdates an earlier home.
+  if (host.empty() ? other.chosen_when >= chosen_when : other.chosen_when > chosen_when)
+    *this = std::move(other);
 }
 
 VolumeHome read_home(std::string_view label) {

@@ -91,6 +91,18 @@ TEST_F(PlacesOfData, are_those_of_a_volume_that_was_created_after_the_home_was_c
   EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(1));
 }
 
+// The record of a home stays on a host if somebody removes the volume at its daemon.
+TEST_F(PlacesOfData, are_those_of_a_new_volume_whose_host_still_has_the_record_of_an_old_home) {
+  const CreateRules rules = rules_with("rows", "A=1");
+  hosts[0].volumes.clear();
+  hosts[1].volumes["rows"].has_data = hosts[2].volumes["rows"].has_data = true;
+  VolumeHome& of_new_volume = hosts[2].volumes["rows"].home = {"", "2"};
+  of_new_volume.take_newer({"h2", "1"});
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(2));
+  of_new_volume.take_newer({"h2", "3"});
+  EXPECT_THAT(filter_hosts(rules, hosts).fitting, ElementsAre(1));
+}
+
 TEST_F(PlacesOfData, are_waited_for_while_their_host_is_away) {
   hosts.erase(hosts.begin() + 1);
   EXPECT_THAT(filter_hosts(rules_with("rows", "constraint:node==~h1"), hosts).fitting, IsEmpty());
