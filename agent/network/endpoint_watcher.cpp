@@ -2,6 +2,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include "agent/network/internal_dns.hpp"
 #include "agent/network/lasting_addresses.hpp"
 #include "agent/network/name_lookup.hpp"
 #include "base/json_path.hpp"
@@ -116,11 +117,13 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   if (!signatures_.contains(container)) co_return;
   const NameAsker& asker = askers_[container] =
       name_asker_in(inspection, networks_, outside_.servers());
+  std::string warning = internal_dns_warning(inspection, networks_, docker_.version().version);
+  if (asker.misses_other_hosts)
+    warning =
+        "it cannot resolve containers on other hosts: create it through the herd, in a herd-wide "
+        "network";
   herd_.warn_of(container, text_at(inspection, {"Config", "Labels", trust::owner_label}),
-                fault_kinds::names,
-                asker.misses_other_hosts ? "it cannot resolve containers on other hosts: create it "
-                                           "through the herd, in a herd-wide network"
-                                         : "");
+                fault_kinds::names, warning);
   tell_(container, endpoints_in(inspection, networks_));
 }
 

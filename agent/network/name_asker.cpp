@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>
 
+#include "agent/network/internal_dns.hpp"
 #include "base/address.hpp"
 #include "base/json_path.hpp"
 #include "base/split.hpp"
@@ -13,18 +14,6 @@ namespace {
 
 /// What dockerd gives a container of the default bridge when the host has only servers on loopback.
 constexpr const char* dockers_default_server = "8.8.8.8";
-
-/// Questions for names outside would be a way out of internal networks.
-bool leads_outside(const json& joined, const std::vector<OwnNetwork>& networks) {
-  for (const auto& [name, endpoint] : joined.items()) {
-    bool is_internal = find_text(endpoint, "Gateway").empty();
-    for (const OwnNetwork& network : networks) {
-      if (network.name == name) is_internal = network.is_internal;
-    }
-    if (!is_internal) return true;
-  }
-  return false;
-}
 
 /// A link is "db:database", or "/db:/web/database" as inspections have some.
 void add_links(const json& links, NameAsker& asker) {
@@ -66,6 +55,7 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
 
   const std::string server = first_server(host_config, host);
   const auto first = std::ranges::find(networks, server, &OwnNetwork::gateway);
+  // Questions for names outside would be a way out of internal networks.
   const bool has_way_out = leads_outside(joined, networks);
   const auto served = std::ranges::find_if(networks, [&joined](const OwnNetwork& each) {
     return each.has_gateway && joined.contains(each.name);

@@ -58,7 +58,10 @@ def name_server(host: Host, listens_at: str, answer: str) -> Iterator[None]:
 
 
 @pytest.mark.long  # The other tests ask with busybox.
-def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHerd, tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize("options", [(), ("--internal",)], ids=["ordinary", "internal"])
+def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHerd, tmp_path: pathlib.Path, options: tuple[str, ...]) -> None:
+    linked.docker("network", "rm", "shop")
+    linked.docker("network", "create", *options, "shop")
     subprocess.run(["musl-gcc", "-static", "-x", "c", "-o", tmp_path / "musl", "-"], input=LOOK_UP, text=True, check=True)
     node = pathlib.Path(shutil.which("node") or "node").resolve()
     address = linked.run(linked.hosts[0], "db")
@@ -99,6 +102,24 @@ def test_containers_made_at_a_daemon_and_paused_ones_are_found(linked: LinkedHer
 def test_a_container_whose_daemon_keeps_short_names_to_itself_is_warned_of(linked: LinkedHerd) -> None:
     linked.hosts[0].docker("run", "-d", "--network", "shop", "--name", "dots", "--dns-option", "ndots:1", "--dns", "192.0.2.53", "busybox")
     until(lambda: "cannot resolve containers on other hosts" in str(linked.agents[1].action("list-warnings").json), 30)
+
+
+@pytest.mark.old_docker
+@pytest.mark.long  # Only Debian 12's Docker needs help here. test_options_of_networks has an internal network, too.
+def test_a_container_in_an_internal_network_resolves_aliases_or_is_warned_of(linked: LinkedHerd) -> None:
+    first, second = linked.hosts
+    linked.docker("network", "create", "--internal", "closed")
+    linked.serve(first, "web", "--network-alias", "www", network="closed")
+    linked.run(second, "client", network="closed")
+    linked.finds("client", "http://www/", "web")
+    assert linked.docker("inspect", "-f", "{{.HostConfig.Dns}}", "client").text == "[]"
+
+    def warnings() -> str:
+        return str(linked.agents[1].action("list-warnings").json)
+
+    assert "internal networks" not in warnings()
+    second.docker("run", "-d", "--network", "closed", "--name", "by-hand", "--dns", "192.0.2.53", "busybox")
+    until(lambda: "only in internal networks" in warnings() or linked.fetch("by-hand", "http://www/") == "web", 30)
 
 
 def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> None:
