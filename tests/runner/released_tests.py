@@ -93,6 +93,10 @@ REWORDED['"bobs", "busybox"), "not found"'] = '"bobs", "busybox"), "No such netw
 # Agents without a state directory keep a record's earlier versions for a while, in case of a power cut.
 REWORDED['and len(work.everywhere("volume", "ls", "-q")) == 3'] = (
     'and until(lambda: len(work.everywhere("volume", "ls", "-q")) == 3, 90, interval=1)')
+# Two races in those tests, which today's have corrected in the same way. The docker command rounds --until down to a second,
+# and a daemon words this refusal differently while containerd deletes the ended process.
+REWORDED['"--until", "0s", "--filter", "event=start"'] = '"--until=-1s", "--filter", "event=start"'
+REWORDED['"/exec/{e1}/resize?h=3&w=4")'] = '"/exec/{e1}/resize?h=3&w=4", patient=True)'
 
 # A single lab would still be busy with this file long after the others have finished, so all labs share its tests.
 SLOW_FILE = "tests/e2e/test_standby_faults.py"
