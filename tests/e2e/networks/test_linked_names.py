@@ -68,15 +68,18 @@ def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHe
     host = linked.hosts[1]
     linked.run(host, "client", *machines_programs(host), f"-v={host.daemon.path_of(tmp_path)}/musl:/musl:ro",
                f"-v={host.daemon.path_of(node)}:/node:ro")
-    until(lambda: linked.resolve("client", "db") == [address], 30)
+    until(lambda: linked.docker("exec", "client", "/usr/bin/getent", "hosts", "db", check=False).code == 0, 30)
 
     def says(*command: str) -> str:
         return linked.docker("exec", "client", *command).text
 
+    # Node's resolve4 accepts the first server's failure, so it does not get to a fallback server.
+    has_fallback = says("grep", "-c", "^nameserver", "/etc/resolv.conf") == "2"
+    assert options or not has_fallback
     for name in ("db", "DB.shop"):
         assert says("/musl", name) == address, "Alpine's C library"
         assert says("/usr/bin/python3", "-c", f"import socket; print(socket.getaddrinfo('{name}', 80)[0][4][0])") == address
-        for call in ("lookup", "resolve4"):
+        for call in ("lookup",) if has_fallback else ("lookup", "resolve4"):
             assert says("/node", "-e", f"dns.{call}('{name}', (_, found) => console.log(String(found)))") == address
     assert says("/usr/bin/getent", "hosts", address).split() == [address, "db.shop"]
 
