@@ -18,10 +18,12 @@ namespace dockherd::agent {
 /// Whether any of a container's networks is not internal. `joined` is its NetworkSettings.Networks.
 bool leads_outside(const json& joined, const std::vector<OwnNetwork>& networks);
 
-/// Adds the agent to the DNS servers of a create's body in that way, if the daemon needs it.
-void add_fallback_dns_server(json& body, const OwnNetwork& first, std::string_view docker_version);
+/// Adds that second address to a create's body, if the agent is its DNS server, its herd-wide
+/// networks are all internal, and the daemon needs it.
+void add_fallback_dns_server(json& body, const std::vector<OwnNetwork>& networks,
+                             std::string_view docker_version);
 
-/// A warning if the daemon may keep this container's queries from the agent; otherwise empty.
+/// A warning if this container's lookups can fail because of all that; otherwise empty.
 std::string internal_dns_warning(const json& inspection, const std::vector<OwnNetwork>& networks,
                                  std::string_view docker_version);
 

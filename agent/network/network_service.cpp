@@ -1,6 +1,5 @@
 #include "agent/network/network_service.hpp"
 
-#include "agent/network/internal_dns.hpp"
 #include "agent/network/link_mtu.hpp"
 #include "agent/state/docker_watcher.hpp"
 #include "base/contains.hpp"
@@ -209,7 +208,6 @@ asio::awaitable<void> NetworkService::prepare(json& body) {
   engine_api::restore_asked(body);
   if (port_ == nullptr) co_return;
   engine_api::NameServers servers;
-  OwnNetwork first;
   for (std::string& name : networks_in(body)) {
     const bool is_plain = name.empty() || name == "default" || name == "bridge" || name == "host" ||
                           name == "none" || name.starts_with("container:");
@@ -219,15 +217,13 @@ asio::awaitable<void> NetworkService::prepare(json& body) {
     const OwnNetwork own = *network;
     const bool is_served = co_await feed_.serves(own);
     if (!is_served) continue;
-    if (servers.networks.empty()) first = own;
+    if (servers.own.empty()) servers.own = own.gateway;
     servers.networks.insert(std::move(name));
   }
-  if (servers.networks.empty()) co_return;
-  servers.own = first.gateway;
+  if (servers.own.empty()) co_return;
   servers.outside = outside_.servers().reachable;
   servers.defaults = outside_.servers().defaults;
   engine_api::use_name_servers(body, servers);
-  add_fallback_dns_server(body, first, herd_.own_status().docker_version);
 }
 
 }  // namespace dockherd::agent

@@ -6,6 +6,7 @@
 #include "agent/actions/key_labels.hpp"
 #include "agent/ingress/route_limit.hpp"
 #include "agent/ingress/route_rights.hpp"
+#include "agent/network/internal_dns.hpp"
 #include "agent/runtime/away_hosts.hpp"
 #include "agent/runtime/later_networks.hpp"
 #include "agent/runtime/local_data.hpp"
@@ -246,6 +247,7 @@ asio::awaitable<Result<DockerResponse>> ActionExecutor::create_with_volumes(
   placement::give_cpu_weight(body, herd_.own_status().cpus);
   co_await inherit_superseded(docker_, body, deadline);
   co_await networks_.prepare(body);
+  add_fallback_dns_server(body, networks_.own(), docker_.version().version);
   addresses_.before_create(body);
   co_await ingress_.prepare(body);
   engine_api::remember_for_successors(body, action.platform);
@@ -329,6 +331,7 @@ asio::awaitable<Result<std::string>> ActionExecutor::create_here(CreateOneAction
         docker_client::create_request(action.name, "", herd_.clock.now() + limits::longest_create,
                                       engine_api::platform_asked(action.body));
     placement::give_cpu_weight(action.body, herd_.own_status().cpus);
+    add_fallback_dns_server(action.body, networks_.own(), docker_.version().version);
     const auto answer =
         co_await create_on_networks(docker_, std::move(request), std::move(action.body));
     if (!answer) co_return answer.error();

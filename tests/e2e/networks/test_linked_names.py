@@ -121,6 +121,13 @@ def test_a_container_in_an_internal_network_resolves_aliases_or_is_warned_of(lin
         return str(linked.agents[1].action("list-warnings").json)
 
     assert "internal networks" not in warnings()
+    linked.run(second, "later", "--stop-timeout", "1")
+    linked.docker("network", "connect", "closed", "later")
+    linked.docker("network", "disconnect", "shop", "later")
+    second.docker("commit", "later", "newer")
+    second.run(linked.lab.program("dockherd"), "update", "later", "--image", "newer", "--yes")
+    linked.finds("later", "http://www/", "web")
+
     second.docker("run", "-d", "--network", "closed", "--name", "by-hand", "--dns", "192.0.2.53", "busybox")
     until(lambda: "only in internal networks" in warnings() or linked.fetch("by-hand", "http://www/") == "web", 30)
 

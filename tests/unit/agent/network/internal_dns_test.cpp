@@ -10,10 +10,19 @@ class InternalDnsTest : public testing::Test {
   InternalDnsTest() { closed.is_internal = true; }
 
   /// The body of a container whose first server is the agent.
-  static json created_in(const OwnNetwork& network, std::string_view docker_version) {
-    json body{{"HostConfig", {{"Dns", json::array({network.gateway})}}}};
-    add_fallback_dns_server(body, network, docker_version);
+  static json body_in(const OwnNetwork& network) {
+    json body{{"HostConfig", {{"NetworkMode", network.name}}}};
+    engine_api::use_name_servers(body, {network.gateway, {}, {network.name}});
     return body;
+  }
+
+  json adapted(json body, std::string_view docker_version) const {
+    add_fallback_dns_server(body, {open, closed}, docker_version);
+    return body;
+  }
+
+  json created_in(const OwnNetwork& network, std::string_view docker_version) const {
+    return adapted(body_in(network), docker_version);
   }
 
   std::string warning_of(json container, const std::vector<std::string>& joined,
@@ -37,6 +46,28 @@ TEST_F(InternalDnsTest, a_daemon_that_forwards_nothing_gets_the_agent_as_an_ipv6
   }
 }
 
+TEST_F(InternalDnsTest, that_server_comes_before_the_users_and_is_added_once) {
+  json body = body_in(closed);
+  body["HostConfig"]["Dns"].push_back("fd00::1");
+  EXPECT_EQ(adapted(adapted(body, "25.0.5"), "25.0.5")["HostConfig"]["Dns"],
+            json::array({"10.79.128.1", "::ffff:a4f:8001", "fd00::1"}));
+}
+
+TEST_F(InternalDnsTest, a_container_with_a_way_out_or_without_the_agent_is_unchanged) {
+  json with_way_out = body_in(closed);
+  with_way_out["NetworkingConfig"]["EndpointsConfig"]["open"] = json::object();
+  EXPECT_EQ(adapted(with_way_out, "25.0.5"), with_way_out);
+  const json by_hand{{"HostConfig", {{"NetworkMode", "closed"}, {"Dns", {"192.0.2.53"}}}}};
+  EXPECT_EQ(adapted(by_hand, "25.0.5"), by_hand);
+}
+
+TEST_F(InternalDnsTest, a_host_local_network_beside_that_server_gets_a_warning) {
+  const json body = created_in(closed, "25.0.5");
+  EXPECT_THAT(warning_of(body, {"closed", "local"}, "25.0.5"),
+              testing::HasSubstr("containers in its network local"));
+  EXPECT_EQ(warning_of(body, {"closed", "open", "bridge"}, "25.0.5"), "");
+}
+
 TEST_F(InternalDnsTest, other_daemons_need_nothing) {
   for (const char* version : {"20.10.24", "23.0.10", "24.0.9", "25.0.4", "26.1.3", "26.1.5+dfsg1",
                               "29.0.0-rc.1", "dev", ""}) {
@@ -46,9 +77,10 @@ TEST_F(InternalDnsTest, other_daemons_need_nothing) {
   }
 }
 
-TEST_F(InternalDnsTest, a_container_without_that_server_is_to_be_recreated) {
+TEST_F(InternalDnsTest, a_container_without_that_server_gets_a_warning) {
   const json earlier = created_in(closed, "25.0.4");
-  EXPECT_THAT(warning_of(earlier, {"closed"}, "25.0.5"), testing::HasSubstr("recreate it"));
+  EXPECT_THAT(warning_of(earlier, {"closed"}, "25.0.5"),
+              testing::HasSubstr("only in internal networks"));
   EXPECT_EQ(warning_of(earlier, {"closed", "open"}, "25.0.5"), "");
   EXPECT_EQ(warning_of(earlier, {"closed", "bridge"}, "25.0.5"), "");
 }
@@ -56,7 +88,7 @@ TEST_F(InternalDnsTest, a_container_without_that_server_is_to_be_recreated) {
 TEST_F(InternalDnsTest, a_daemon_that_ignores_that_server_is_to_be_upgraded) {
   for (const char* version : {"26.0.0", "26.1.2"})
     EXPECT_THAT(warning_of(created_in(closed, "25.0.5"), {"closed"}, version),
-                testing::HasSubstr("upgrade Docker to 26.1.3"));
+                testing::HasSubstr("Upgrade Docker"));
 }
 
 }  // namespace
