@@ -68,10 +68,12 @@ void add_fallback_dns_server(json& body, const std::vector<OwnNetwork>& networks
   if (internal_dns_of(docker_version) != InternalDns::needs_fallback || has_fallback_server(body) ||
       !engine_api::asked_in(find_member(body, "Labels")).contains("dns"))
     return;
+  const json& endpoints = endpoints_in_create(body);
   std::string gateway;
   for (const OwnNetwork& network : networks) {
     const bool is_first = network.name == text_at(body, {"HostConfig", "NetworkMode"});
-    if (!is_first && !endpoints_in_create(body).contains(network.name)) continue;
+    // NetworkMode still names a network that the container has left.
+    if (endpoints.empty() ? !is_first : !endpoints.contains(network.name)) continue;
     if (!network.is_internal) return;
     if (network.has_gateway && (is_first || gateway.empty())) gateway = network.gateway;
   }

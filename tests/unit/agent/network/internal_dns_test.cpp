@@ -55,7 +55,8 @@ TEST_F(InternalDnsTest, that_server_comes_before_the_users_and_is_added_once) {
 
 TEST_F(InternalDnsTest, a_container_with_a_way_out_or_without_the_agent_is_unchanged) {
   json with_way_out = body_in(closed);
-  with_way_out["NetworkingConfig"]["EndpointsConfig"]["open"] = json::object();
+  for (const char* name : {"closed", "open"})
+    with_way_out["NetworkingConfig"]["EndpointsConfig"][name] = json::object();
   EXPECT_EQ(adapted(with_way_out, "25.0.5"), with_way_out);
   const json by_hand{{"HostConfig", {{"NetworkMode", "closed"}, {"Dns", {"192.0.2.53"}}}}};
   EXPECT_EQ(adapted(by_hand, "25.0.5"), by_hand);
