@@ -118,7 +118,7 @@ class Standbys:
             left += [name for name in self.herd.everywhere("volume", "ls", "-q") if "dockherd-storage" in name]
             assert not left + list(self.volumes()), (left, self.volumes())
             return True
-        until(is_clean, 30, what="no helper and no copy is left", interval=0.3)
+        until(is_clean, 120, what="no helper and no copy is left", interval=0.3)  # A scheduled backup may still be running.
 
 
 def running(host: Host) -> list[str]:

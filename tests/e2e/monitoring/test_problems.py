@@ -220,7 +220,11 @@ services:
         throughout(lambda: "Resolved" not in str(receivers.shown["slack"]) or pytest.fail(str(receivers.shown["slack"])), 60)
         shop.docker("rm", "-f", "flaky")
         shop.dockherd(*open_problems(shop)["service-down app/frozen"]["commands"][0].split()[1:])
-        until(lambda: open_problems(shop).keys() == expected - {"container-crashing host1/flaky", "service-down app/frozen"}, 60, interval=1)
+
+        def only_those_are_resolved() -> bool:
+            assert open_problems(shop).keys() == expected - {"container-crashing host1/flaky", "service-down app/frozen"}
+            return True
+        until(only_those_are_resolved, 200, interval=1)  # The new agent needs as long to find the others as the first one did.
         assert "batches" not in str(receivers.shown["slack"])
 
 
