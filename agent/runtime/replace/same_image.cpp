@@ -3,21 +3,18 @@
 #include "agent/runtime/transfers.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
+#include "docker_client/image_version.hpp"
 #include "engine_api/images/build_progress.hpp"
 
 namespace dockherd::agent {
 
 namespace {
 
-/// Compares layers, because ids differ between image stores. Settings need not match: the container
-/// has its own copy of them.
-bool have_same_files(const json& one, const json& other) {
-  return !one.is_null() &&
-         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
-}
-
+/// Compares layers, because ids differ between image stores.
 bool is_same_build(const json& one, const json& other) {
-  return have_same_files(one, other) && find_text(one, "Created") == find_text(other, "Created");
+  return !one.is_null() &&
+         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"}) &&
+         find_text(one, "Created") == find_text(other, "Created");
 }
 
 asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
@@ -27,7 +24,11 @@ asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
   const std::string id = find_text(used, "Id");
   const auto there = co_await to.inspect_image(name);
   if (!there) co_return there.error();
-  if (compares_builds ? is_same_build(*there, used) : have_same_files(*there, used)) co_return name;
+  // The same files are not enough. The container keeps the settings of its old image, and an update
+  // would take those for the user's own.
+  if (is_same_build(*there, used) ||
+      (!compares_builds && docker_client::run_alike(dump_json(*there), dump_json(used))))
+    co_return name;
   const auto here = co_await from.inspect_image(engine_api::with_tag(name));
   bool is_a_tag = here && find_text(*here, "Id") == id && name.find("sha256:") == name.npos;
   if (is_a_tag && there->is_null()) {
