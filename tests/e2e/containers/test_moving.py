@@ -96,6 +96,7 @@ def test_a_file_whose_name_is_not_utf8_comes_along(moving: Moving) -> None:
 def test_a_stopped_container_stays_stopped_and_keeps_its_image(moving: Moving) -> None:
     for host, file in ((moving.third, "other"), (moving.old, "mine")):
         host.daemon.load(image_archive("tool:1", busybox_tar(), random_layer(1, file), Entrypoint=["false"]))
+        host.docker("tag", "tool:1", "tool:1")  # The classic store does not record when a load has tagged an image.
     moving.old.docker("create", "--name", "job", "--entrypoint=", "tool:1", "ls", "/mine")
     until(lambda: moving.docker("inspect", "job", check=False).code == 0, 10)
     moving.dockherd("move", "job", "--to", "host2")

@@ -59,15 +59,19 @@ def settings_of(inspection: dict[str, Any]) -> dict[str, Any]:
 def test_all_settings_outlast_a_move_an_update_and_the_loss_of_the_host(moving: Moving) -> None:
     moving.docker("network", "create", "front")
     moving.docker("network", "create", "--subnet", "10.201.9.0/24", "back")
-    knows_priorities = moving.herd[2].get("/version").json["ApiVersion"] >= "1.48"
+    api_version = moving.herd[2].get("/version").json["ApiVersion"]
+    knows_priorities = api_version >= "1.48"
     endpoints = {name: {**each, "GwPriority": each["GwPriority"] if knows_priorities else 0} for name, each in ENDPOINTS.items()}
-    body = {**CONFIG, "HostConfig": HOST_CONFIG, "NetworkingConfig": {"EndpointsConfig": endpoints}}
+    host_config = {**HOST_CONFIG, "Annotations": HOST_CONFIG["Annotations"] if api_version >= "1.43" else None}
+    body = {**CONFIG, "HostConfig": host_config, "NetworkingConfig": {"EndpointsConfig": endpoints}}
     made = moving.herd[2].request("POST", "/containers/create?name=db", json.dumps(body), {"Content-Type": "application/json"})
     assert made.status == 201, made
     moving.docker("start", "db")
     first = moving.inspect("db")
     wanted = settings_of(first)
-    assert (wanted["HostConfig.CpuShares"], wanted["back.MacAddress"]) == (1, "02:00:00:00:00:02")
+    assert wanted["HostConfig.CpuShares"] == 1
+    assert wanted["front.MacAddress"] == "02:00:00:00:00:01"
+    assert api_version < "1.44" or wanted["back.MacAddress"] == "02:00:00:00:00:02"  # An older daemon sets only the first.
 
     moving.dockherd("move", "db", "--to", "host2")
     assert settings_of(moving.inspect("db")) == wanted
