@@ -98,6 +98,8 @@ def test_the_logs_of_failed_tasks_of_terminals_and_of_moved_tasks_are_kept(swarm
     assert deploy(swarm, tmp_path, "blog", 4, script=long_lines, more="logging: {options: {max-size: 500m}}") == 0
     until(lambda: "the end" in dockherd("logs", "--tail", "1", "blog/web").out, 60, interval=0.5)
     dockherd("restart", "blog/web")
+    # While Docker removes the old container, it refuses to read its log, and the command says that its output is incomplete.
+    until(lambda: sum(name.startswith("blog_web") for name in swarm.containers()) == 1, 60, interval=0.5)
     lines = words(swarm.docker("service", "logs", "--since", "1h", "blog_web").out)
     assert lines[0] == "hello 1" and "the end" in lines
     assert "restart service blog/web" in dockherd("timeline", "blog").out

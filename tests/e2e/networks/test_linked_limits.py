@@ -1,12 +1,13 @@
 """Networks over all hosts at their limits: long packets, full ranges, many networks at once, late members."""
 
 import json
+import pathlib
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from docker_cli import on
+from docker_cli import DEBIANS, Cli, on
 from herdlab import processes, throughout, until
 from herdlab.lab import herd_is_whole
 from linked_herd import LinkedHerd, machines_programs
@@ -128,11 +129,13 @@ def test_the_first_look_up_after_a_boot_is_answered(linked: LinkedHerd) -> None:
 
 
 @pytest.mark.long  # The full run has it on the old Docker.
-def test_a_silent_container_is_reached_when_it_is_back_on_its_first_host(linked: LinkedHerd) -> None:
+def test_a_silent_container_is_reached_when_it_is_back_on_its_first_host(linked: LinkedHerd, tmp_path: pathlib.Path) -> None:
+    docker = Cli(linked.agents[1], tmp_path, DEBIANS)  # A newer docker command refuses this --mac-address with an old daemon.
     linked.docker("network", "create", "--subnet", "10.201.8.0/24", "shop")
     linked.run(linked.hosts[0], "client")
     for host in (linked.hosts[1], linked.hosts[0]):
-        linked.run(host, "silent", "--ip", "10.201.8.5", "--mac-address", "02:00:00:00:00:05", "--sysctl", "net.ipv6.conf.all.disable_ipv6=1")
+        docker("run", "-d", *on(host), "--network", "shop", "--name", "silent", "--ip", "10.201.8.5", "--mac-address", "02:00:00:00:00:05",
+               "--sysctl", "net.ipv6.conf.all.disable_ipv6=1", "busybox", "sleep", "3600")
         until(lambda: pings(linked, "client", "10.201.8.5"), 30, what=f"it is reached on {host.name}")
         linked.docker("rm", "-f", "silent")
 
