@@ -27,6 +27,17 @@ void add_links(const json& links, NameAsker& asker) {
   }
 }
 
+/// Newer daemons give a container no default route in internal networks, and show no gateway.
+bool has_route_to(const std::string& server, const json& joined) {
+  const auto address = boost::asio::ip::make_address_v4(server).to_uint();
+  return std::ranges::any_of(joined, [address](const json& endpoint) {
+    const auto subnet = engine_api::parse_subnet(find_text(endpoint, "IPAddress") + "/" +
+                                                 dump_json(member_at(endpoint, {"IPPrefixLen"})));
+    return !find_text(endpoint, "Gateway").empty() ||
+           (subnet && (address & subnet->netmask().to_uint()) == subnet->network().to_uint());
+  });
+}
+
 /// Empty when the daemon asks on the host's loopback.
 std::string first_server(const json& host_config, const Resolvers& host) {
   const json& own = member_at(host_config, {"Dns"});
@@ -72,6 +83,8 @@ NameAsker name_asker_in(const json& inspection, const std::vector<OwnNetwork>& n
     asker.misses_other_hosts = true;
     return asker;
   }
+  if (!has_way_out && !has_route_to(*parse_ip(server, IpVersion::four), joined))
+    asker.misses_other_hosts = true;
   asker.redirected_server = server;
   asker.is_forwarded = has_way_out && first == networks.end();
   asker.gateway = served->gateway;

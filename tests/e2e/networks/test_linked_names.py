@@ -117,19 +117,22 @@ def test_a_container_in_an_internal_network_resolves_aliases_or_is_warned_of(lin
     linked.finds("client", "http://www/", "web")
     assert linked.docker("inspect", "-f", "{{.HostConfig.Dns}}", "client").text == "[]"
 
-    def warnings() -> str:
-        return str(linked.agents[1].action("list-warnings").json)
+    def warned_of() -> list[str]:
+        return [each["name"] for each in linked.agents[1].action("list-warnings").json["warnings"] if each["kind"] == "names"]
 
-    assert "internal networks" not in warnings()
+    assert warned_of() == []
     linked.run(second, "later", "--stop-timeout", "1")
     linked.docker("network", "connect", "closed", "later")
     linked.docker("network", "disconnect", "shop", "later")
     second.docker("commit", "later", "newer")
     second.run(linked.lab.program("dockherd"), "update", "later", "--image", "newer", "--yes")
-    linked.finds("later", "http://www/", "web")
+    if "default" in linked.docker("exec", "later", "ip", "route").out:
+        linked.finds("later", "http://www/", "web")
+    else:  # A newer daemon leaves it no route to the DNS server of its first network.
+        until(lambda: "later" in warned_of(), 30)
 
     second.docker("run", "-d", "--network", "closed", "--name", "by-hand", "--dns", "192.0.2.53", "busybox")
-    until(lambda: "only in internal networks" in warnings() or linked.fetch("by-hand", "http://www/") == "web", 30)
+    until(lambda: "by-hand" in warned_of() or linked.fetch("by-hand", "http://www/") == "web", 30)
 
 
 def test_a_name_server_on_the_hosts_loopback_is_asked(linked: LinkedHerd) -> None:

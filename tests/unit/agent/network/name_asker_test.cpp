@@ -40,5 +40,11 @@ TEST(NameAsker, a_server_on_loopback_cannot_be_redirected) {
   EXPECT_TRUE(asker_with("127.0.0.53", {"back"}).misses_other_hosts);
 }
 
+TEST(NameAsker, a_server_without_a_route_to_it_cannot_be_redirected) {
+  EXPECT_TRUE(asker_with("10.77.0.1", {"closed"}).misses_other_hosts);
+  EXPECT_FALSE(asker_with("10.79.0.1", {"closed"}).misses_other_hosts);
+  EXPECT_FALSE(asker_with("10.77.0.1", {"back"}).misses_other_hosts);
+}
+
 }  // namespace
 }  // namespace dockherd::agent
