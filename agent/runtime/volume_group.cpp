@@ -51,6 +51,7 @@ void VolumeGroup::give_to(const std::string& host) {
   move.clear();
   is_restoring = false;
   std::erase_if(standbys, [&host](const StandbyHost& each) { return each.host == host; });
+  last_sent.erase(host);
   for (auto& [name, volume] : volumes) volume.is_marked = false;
 }
 

@@ -107,6 +107,9 @@ struct VolumeGroup {
   std::vector<GroupContainer> containers;  ///< Oldest first.
   std::vector<StandbyHost> standbys;
   std::vector<FormerHost> former;
+  /// By host, the last round that it was sent before it went away or the primary changed. The entry
+  /// is removed before the host's next round, or with its copy.
+  std::map<std::string, CopyMoment> last_sent;
 
   // What is left of a failover.
   bool is_promoting = false;  ///< The primary has yet to put its copy into the volumes.
@@ -140,8 +143,9 @@ struct VolumeGroup {
   void note_used_hosts();
 };
 DOCKHERD_JSON_STRUCT(VolumeGroup, id, owner, primary, epoch, renewals, failover_after,
-                     stamped_renewals, volumes, containers, standbys, former, is_promoting,
-                     needs_home, to_start, moving_to, move, is_restoring, backup, used)
+                     stamped_renewals, volumes, containers, standbys, former, last_sent,
+                     is_promoting, needs_home, to_start, moving_to, move, is_restoring, backup,
+                     used)
 
 /// Whether Docker has made the name up.
 bool is_anonymous_volume(std::string_view name);

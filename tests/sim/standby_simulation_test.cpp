@@ -105,6 +105,18 @@ TEST(Standby, a_replaced_copy_that_the_primary_has_not_seen_since_its_boot_is_ke
       testing::Contains(testing::Pair(testing::StartsWith("rows-from-"), testing::Contains(1))));
 }
 
+TEST(Standby, a_replaced_copy_that_has_nothing_new_is_removed) {
+  StandbySimulation simulation(1, true, 1);
+  const std::string standby = simulation.row()["standbys"][0]["host"];
+  simulation.power_off(simulation.world.host(standby));
+  simulation.run_for(90s);
+  simulation.heal();
+  simulation.run_for(30s);
+  EXPECT_THAT(simulation.world.volumes[standby],
+              testing::Not(testing::Contains(testing::Key(testing::AnyOf(
+                  testing::StartsWith("rows-from-"), testing::HasSubstr("-standby-"))))));
+}
+
 TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {
   for (const Duration delay : {0ms, 200ms, 500ms, 1'000ms}) {
     StandbySimulation simulation(1, false, 1);

@@ -130,6 +130,36 @@ class VolumeAccidents : StandbySimulation {
     return checker.complaints;
   }
 
+  enum class Meanwhile { it_is_replaced, the_volume_is_handed_over };
+
+  /// A snapshot with the machine's memory also restores what the agent knows, so the agent misses
+  /// the absent standby's last round. Here that round is added to the standby's disk instead.
+  std::set<std::string> forget_the_last_round_of_an_absent_standby(Meanwhile meanwhile) {
+    SimHost &host = world.host(primary), &standby = standby_host(0);
+    power_off(standby);
+    SimDisk& disk = disks.of[standby.hostname()];
+    const int forgotten_write = 1'000'000;
+    for (auto& [path, copy] : disk.copies) copy.moment += 1;
+    for (auto& [path, files] : disk.folders) files.insert(forgotten_write);
+    if (meanwhile == Meanwhile::it_is_replaced) {
+      run_for(90s);
+    } else {
+      const auto third = std::ranges::find_if(
+          world.hosts, [&](const auto& each) { return each->alive() && each.get() != &host; });
+      run_for(5s);
+      const auto answer = world.send(
+          host, {{"action", "failover"}, {"name", "rows"}, {"to", (*third)->hostname()}});
+      if (!world.time.run_until([&] { return primary != host.hostname(); }, world.time.now() + 15s))
+        return {"it was not handed over: " + answer->dump()};
+      power_off(host);  // Otherwise it would replace the absent standby at once.
+    }
+    standby.start_agent();
+    run_for(30s);
+    heal();
+    recover_with_newest_of({forgotten_write});
+    return checker.complaints;
+  }
+
   /// The host's clock was ahead when it was the primary for the first time.
   std::set<std::string> restore_after_a_failback() {
     SimHost& host = world.host(primary);
@@ -367,6 +397,14 @@ TEST(VolumeAccidents, a_rollback_under_a_running_agent_is_noticed) {
 
 TEST(VolumeAccidents, a_rollback_is_noticed_while_the_standby_is_away) {
   EXPECT_THAT(VolumeAccidents(1, 3, 1).roll_back_while_running(true), testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_standby_keeps_a_round_that_the_primary_has_forgotten) {
+  using enum VolumeAccidents::Meanwhile;
+  for (const auto meanwhile : {it_is_replaced, the_volume_is_handed_over})
+    EXPECT_THAT(VolumeAccidents(1, 3, 1).forget_the_last_round_of_an_absent_standby(meanwhile),
+                testing::IsEmpty())
+        << static_cast<int>(meanwhile);
 }
 
 TEST(VolumeAccidents, stamps_from_before_a_failover_do_not_hide_a_restored_snapshot) {

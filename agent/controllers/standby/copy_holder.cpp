@@ -10,7 +10,7 @@ namespace {
 
 constexpr LocalKind stored_copies{"dockherd.copy-of", "dockherd-storage-standby-", true};
 constexpr std::chrono::seconds copies_look{1}, report_holds_for{15}, leftover_after{30};
-constexpr std::chrono::seconds helper_removal_timeout{15};
+constexpr std::chrono::seconds helper_removal_timeout{15}, copy_removal_retry{5};
 
 std::string copy_volume_of(const std::string& group_id) {
   return stored_copies.prefix + group_id;
@@ -88,7 +88,7 @@ std::optional<Duration> CopyHolder::reconcile() {
     const GroupVersion group = book_.find(note.key);
     const Record last = group == nullptr ? store_.last_of(note.key) : Record();
     if (group != nullptr && group->id == id && !is_needed(*group))
-      loop_.begin("copy/" + id, remove_if_confirmed(group), copies_look);
+      loop_.begin("copy/" + id, remove_if_confirmed(group), copy_removal_retry);
     if (last.is_sure && last.body.is_null() && last.stamp.term >= note.term)
       loop_.begin("copy/" + id, with_lock_of(changing_, id, remove(id)), copies_look);
   }
@@ -119,14 +119,34 @@ std::shared_ptr<void> CopyHolder::end_at_promotion(const std::string& group_id,
   return reader;
 }
 
+/// Fails if the copy must not be removed or overwritten. Retirement then keeps it under another
+/// name.
+asio::awaitable<Result<void>> CopyHolder::keep_if_newer(GroupVersion group) {
+  const std::string& self = herd_.settings.hostname;
+  if (!group->last_sent.contains(self) || group->primary == self) co_return Result<void>();
+  const auto copy = co_await report(group, true);
+  if (!copy) co_return copy.error();
+  if (!has_forgotten_round(*group, self, *copy)) co_return Result<void>();
+  const VolumeBook::Edit keep = [&](VolumeGroup& next) {
+    if (has_forgotten_round(next, self, *copy)) pass_over(next, {self}, wall_seconds(herd_));
+    return Result<void>();
+  };
+  if (auto done = co_await book_.change(group, keep); !done) co_return done;
+  co_return Error(errc::declined, "its copy has changes that the volume lacks");
+}
+
 /// This agent's version of the record may be outdated.
 asio::awaitable<Result<void>> CopyHolder::remove_if_confirmed(GroupVersion group) {
   const KeyedMutex::Lock lock = co_await changing_.lock(group->id);
-  const VolumeBook::Edit confirm = [this](VolumeGroup& now) -> Result<void> {
-    if (is_needed(now)) return Error(errc::declined, "the copy is needed");
+  const std::string& self = herd_.settings.hostname;
+  const VolumeBook::Edit confirm = [&](VolumeGroup& now) -> Result<void> {
+    if (is_needed(now) || now.last_sent != group->last_sent)
+      return Error(errc::declined, "the copy may be needed");
+    now.last_sent.erase(self);
     return {};
   };
-  auto done = co_await book_.change(group, confirm);
+  auto done = co_await keep_if_newer(group);
+  if (done) done = co_await book_.change(group, confirm);
   if (done) done = co_await remove(group->id);
   co_return done;
 }
@@ -180,6 +200,10 @@ asio::awaitable<Result<std::string>> CopyHolder::receive(GroupVersion group, std
     co_return Error(errc::declined,
                     "its daemon's userns-remap differs from that of the volume's host");
   Result<void> done;
+  // Within one epoch the primary compares the copy with its stamps, and asks for a failover.
+  if (const auto sent = group->last_sent.find(self);
+      sent != group->last_sent.end() && sent->second.first < epoch)
+    done = co_await keep_if_newer(group);
   for (const auto& [name, volume] : group->volumes) {
     if (done && group->primary != self)
       done = co_await check_place(daemons_.own(), name, volume.labels);

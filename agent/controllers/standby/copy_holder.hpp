@@ -54,6 +54,7 @@ class CopyHolder {
   bool is_needed(const VolumeGroup& group) const;
   asio::awaitable<Result<ToolAnswer>> read_state(GroupVersion group);
   asio::awaitable<Result<void>> provide(GroupVersion group);
+  asio::awaitable<Result<void>> keep_if_newer(GroupVersion group);
   asio::awaitable<Result<void>> remove_if_confirmed(GroupVersion group);
   asio::awaitable<Result<void>> mark_volumes(VolumeTool& tool, GroupVersion group, std::string mark,
                                              std::int64_t when, bool is_closed);

@@ -147,12 +147,13 @@ asio::awaitable<Result<void>> Handover::finish_move(const MoveRecord& record) {
     if (!guard_.is_loaded() || guard_.awaits_record_of(volume))
       co_return Error(errc::not_sent, "the record of the volume " + volume + " is not known yet");
   }
-  const VolumeBook::Edit edit = [this, &record](VolumeGroup& next) {
-    pass_over(next, possibly_newer(guard_, next, record.to), wall_seconds(herd_));
-    next.give_to(record.to);
-    return Result<void>();
-  };
   for (const GroupVersion& group : groups_with(record.volumes)) {
+    const VolumeBook::Edit edit = [&](VolumeGroup& next) {
+      pass_over(next, possibly_newer(guard_, next, record.to), wall_seconds(herd_));
+      replicator_.note_last_rounds(*group, next);
+      next.give_to(record.to);
+      return Result<void>();
+    };
     if (auto done = co_await book_.change(group, edit); !done) co_return done;
   }
   co_return Result<void>();
@@ -190,6 +191,7 @@ asio::awaitable<Result<void>> Handover::switch_over(std::string volume, std::str
   const VolumeBook::Edit edit = [&](VolumeGroup& next) -> Result<void> {
     if (volume_names(next) != volume_names(*group) || !next.standby_on(to))
       return Error(errc::declined, "its containers have other volumes now");
+    replicator_.note_last_rounds(*group, next);
     fail_over(next, {to, {}, false, possibly_newer(guard_, next, to)}, true, since);
     return {};
   };

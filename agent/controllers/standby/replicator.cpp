@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -157,14 +156,31 @@ void Replicator::tend(const GroupVersion& group) {
                 std::chrono::seconds(2));
 }
 
-/// If this host was restored from a snapshot, a copy that this agent has never seen may be the
-/// newest data. So its host keeps it under another name when it returns.
-void Replicator::keep_if_unseen(const KnownGroup& group, const std::string& host,
-                                VolumeGroup& next) {
+/// If this host was restored from a snapshot, the copy may be the newest data. Its host keeps it
+/// under another name if this agent has never seen it, or if it is newer than this agent knows.
+void Replicator::drop(const KnownGroup& group, const std::string& host, VolumeGroup& next) {
   const StandbyHost* const standby = next.standby_on(host);
-  if (standby != nullptr && standby->is_whole && group.wanted.standbys > 0 &&
-      !copy_of(group, host)->taken)
+  if (standby == nullptr) return;
+  if (group.wanted.standbys == 0) {
+    next.last_sent.erase(host);
+  } else if (standby->is_whole && !copy_of(group, host)->taken) {
     pass_over(next, {host}, wall_seconds(herd_));
+  } else if (!working_host(daemons_, host)) {
+    note_last_round(group, host, next);
+  }
+  std::erase_if(next.standbys, [&host](const StandbyHost& each) { return each.host == host; });
+}
+
+void Replicator::note_last_round(const KnownGroup& group, const std::string& host,
+                                 VolumeGroup& next) {
+  const auto copy = copy_of(group, host);
+  if (copy->latest == CopyMoment()) return;
+  next.last_sent[host] = copy->latest;
+  copy->may_have_limit = true;
+}
+
+void Replicator::note_last_rounds(const KnownGroup& group, VolumeGroup& next) {
+  for (const StandbyHost& standby : next.standbys) note_last_round(group, standby.host, next);
 }
 
 /// Fails while standbys are missing, so that the search for them is backed off.
@@ -188,11 +204,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
       standby->is_whole = sight.standby.is_whole;
       standby->is_late = sight.standby.is_late;
     }
-    for (const std::string& host : plan.dropped) keep_if_unseen(*group, host, next);
-    for (const std::string& host : plan.replaceable) keep_if_unseen(*group, host, next);
-    std::erase_if(next.standbys, [&plan](const StandbyHost& each) {
-      return contains(plan.dropped, each.host) || contains(plan.replaceable, each.host);
-    });
+    for (const std::string& host : plan.dropped) drop(*group, host, next);
+    for (const std::string& host : plan.replaceable) drop(*group, host, next);
     for (const std::string& host : added) {
       if (!next.standby_on(host) && !next.volumes.empty()) next.standbys.push_back({host});
     }

@@ -45,6 +45,8 @@ class Replicator {
   asio::awaitable<Result<void>> prepare(GroupVersion group, std::string host);
   /// The host is a standby, and stays one as long as the result lives.
   asio::awaitable<Result<std::shared_ptr<void>>> need_standby(GroupVersion group, std::string host);
+  /// Fills VolumeGroup::last_sent before a handover, because the next primary cannot know it.
+  void note_last_rounds(const KnownGroup& group, VolumeGroup& next);
 
   StandbyReport report(const KnownGroup& group, const std::string& host) const;
   /// Why it has fewer standbys than it asks for; else empty.
@@ -58,7 +60,8 @@ class Replicator {
     Duration interval{};                    // At the last look, to notice a shorter one.
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
-    bool may_have_limit = false;            // StandbyHost::at_most may be set in the record.
+    CopyMoment latest{};                    // Found there, or sent. Zeros: not reached yet.
+    bool may_have_limit = false;            // The record may have `at_most` or `last_sent` for it.
     std::vector<std::string> prepared_for;  // The ids of containers.
     std::set<std::string> images;           // The ids of those that it has been given.
     std::weak_ptr<void> need;
@@ -79,7 +82,8 @@ class Replicator {
   StandbySight sight_of(const KnownGroup& group, const StandbyHost& standby);
   asio::awaitable<Result<void>> change_standbys(GroupVersion group,
                                                 std::vector<StandbySight> sights);
-  void keep_if_unseen(const KnownGroup& group, const std::string& host, VolumeGroup& next);
+  void drop(const KnownGroup& group, const std::string& host, VolumeGroup& next);
+  void note_last_round(const KnownGroup& group, const std::string& host, VolumeGroup& next);
   void tell_changes(const KnownGroup& group, const std::vector<StandbySight>& sights);
   asio::awaitable<Result<void>> scheduled_round(std::string key, std::string host);
   asio::awaitable<Result<void>> compare_with_copy(const GroupVersion& group,
@@ -88,6 +92,7 @@ class Replicator {
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
                                            std::uint64_t& bytes);
   asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);
+  asio::awaitable<Result<void>> clear_limits(GroupVersion group, std::string host);
   asio::awaitable<Result<void>> record_unseen(GroupVersion group, std::set<std::string> hosts);
   std::int64_t next_moment(Replication& replication, const KnownGroup& group) const;
 

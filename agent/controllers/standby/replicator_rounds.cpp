@@ -24,6 +24,11 @@ asio::awaitable<Result<void>> check_not_being_removed(HostDaemon daemon, GroupVe
   co_return Result<void>();
 }
 
+bool has_limit(const VolumeGroup& group, const std::string& host) {
+  const StandbyHost* const standby = group.standby_on(host);
+  return standby != nullptr && (standby->at_most != CopyMoment() || group.last_sent.contains(host));
+}
+
 }  // namespace
 
 /// Later than all moments before, also when the clock has been set back.
@@ -42,8 +47,22 @@ std::int64_t Replicator::next_moment(Replication& replication, const KnownGroup&
 asio::awaitable<Result<void>> Replicator::set_limit(GroupVersion group, std::string host,
                                                     CopyMoment limit) {
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
-    if (StandbyHost* const standby = next.standby_on(host)) standby->at_most = limit;
+    StandbyHost* const standby = next.standby_on(host);
+    if (standby == nullptr) return Result<void>();
+    standby->at_most = limit;
+    if (!working_host(daemons_, host)) note_last_round(*group, host, next);
     return Result<void>();
+  };
+  co_return co_await book_.change(group, edit);
+}
+
+asio::awaitable<Result<void>> Replicator::clear_limits(GroupVersion group, std::string host) {
+  const VolumeBook::Edit edit = [&host](VolumeGroup& next) -> Result<void> {
+    StandbyHost* const standby = next.standby_on(host);
+    if (standby == nullptr) return Error(errc::declined, host + " is no longer a standby");
+    standby->at_most = CopyMoment();
+    next.last_sent.erase(host);
+    return {};
   };
   co_return co_await book_.change(group, edit);
 }
@@ -83,6 +102,7 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
       co_return current;
     copy.session = session;
     copy.taken = *taken;
+    copy.latest = session->contents().moment;
   }
   const std::shared_ptr<CopySession> session = copy.session;
   const RoundContext context{herd_, mounted_, guard_.freezing,
@@ -94,17 +114,19 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
   if (!round) co_return round.error();
   auto checking = check_not_being_removed(daemons_.own(), group);
   if (auto intact = co_await std::move(checking); !intact) co_return intact;
-  const StandbyHost* const standby = group->standby_on(host);
-  if (copy.may_have_limit || (standby != nullptr && standby->at_most != CopyMoment())) {
-    if (auto done = co_await set_limit(group, host, CopyMoment()); !done) co_return done;
-    copy.may_have_limit = false;
-  }
   // Taken first, because the comparison leaves out copies that become known while it runs.
   const std::set<std::string> unseen = guard_.unseen_standbys(*group);
   // A file system can be rolled back at any time, without a restart of anything.
   auto done = co_await compare_with_copy(group, host, *session);
   if (done && host != group->primary) done = co_await record_unseen(group, unseen);
-  if (done) done = co_await session->stamp(host, round->moment);
+  if (!done) co_return done;
+  // Whoever notes the last round from now on gets this one. A commit that fails may count.
+  copy.latest = {group->epoch, round->moment};
+  if (copy.may_have_limit || has_limit(*group, host)) {
+    if (done = co_await clear_limits(group, host); !done) co_return done;
+    copy.may_have_limit = false;
+  }
+  done = co_await session->stamp(host, round->moment);
   if (done) done = co_await session->commit(group, *round, herd_.clock.now());
   if (!done) co_return done;
   guard_.note_copy(*group, host, session->contents());
