@@ -24,4 +24,14 @@ bool run_alike(std::string_view one, std::string_view other) {
   return first && second && version_key(*first) == version_key(*second);
 }
 
+bool is_same_build(json one, json other) {
+  for (json* const image : {&one, &other}) {
+    // Daemons before version 25 do not show it.
+    if (member_at(*image, {"Config", "Healthcheck"}).is_object())
+      (*image)["Config"]["Healthcheck"].erase("StartInterval");
+  }
+  return find_text(one, "Created") == find_text(other, "Created") &&
+         run_alike(dump_json(one), dump_json(other));
+}
+
 }  // namespace dockherd::docker_client

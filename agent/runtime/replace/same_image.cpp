@@ -10,11 +10,11 @@ namespace dockherd::agent {
 
 namespace {
 
-/// Compares layers, because ids differ between image stores.
-bool is_same_build(const json& one, const json& other) {
+/// Enough for an image whose name has the id or digest in it. The ids themselves differ between
+/// image stores.
+bool has_same_layers(const json& one, const json& other) {
   return !one.is_null() &&
-         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"}) &&
-         find_text(one, "Created") == find_text(other, "Created");
+         member_at(one, {"RootFS", "Layers"}) == member_at(other, {"RootFS", "Layers"});
 }
 
 asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
@@ -26,7 +26,7 @@ asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
   if (!there) co_return there.error();
   // The same files are not enough. The container keeps the settings of its old image, and an update
   // would take those for the user's own.
-  if (is_same_build(*there, used) ||
+  if (docker_client::is_same_build(*there, used) ||
       (!compares_builds && docker_client::run_alike(dump_json(*there), dump_json(used))))
     co_return name;
   const auto here = co_await from.inspect_image(engine_api::with_tag(name));
@@ -38,7 +38,7 @@ asio::awaitable<Result<std::string>> copy_image_if_needed(const HostDaemon& to,
   }
   if (!is_a_tag || !there->is_null()) {
     name = moved_image_name(id);
-    if (const auto moved = co_await to.inspect_image(name); moved && is_same_build(*moved, used))
+    if (const auto moved = co_await to.inspect_image(name); moved && has_same_layers(*moved, used))
       co_return name;
     auto tagged = co_await from.post("/images/" + id + "/tag?" + repo_and_tag(name));
     if (!tagged) co_return tagged.error();
@@ -73,7 +73,7 @@ asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const 
   const std::string alias = digest_alias_of(name);
   if (!brought || *brought == name || alias.empty()) co_return brought;
   const auto there = co_await to.inspect_image(alias);
-  if (there && is_same_build(*there, used)) co_return brought;
+  if (there && has_same_layers(*there, used)) co_return brought;
   const auto tagged = co_await to.post("/images/" + *brought + "/tag?" + repo_and_tag(alias));
   if (!tagged) co_return tagged.error();
   co_return brought;

@@ -14,7 +14,8 @@ std::string digest_alias_of(const std::string& image);
 std::string repo_and_tag(const std::string& image);
 
 /// Returns the name that `to` has for it: `name`, or moved_image_name(). `used` is its inspection
-/// on `from`, which is this host. With `compares_builds` the same files are not enough.
+/// on `from`, which is this host. With `compares_builds`, another build that runs alike is not
+/// enough.
 asio::awaitable<Result<std::string>> bring_image_to(const HostDaemon& to, const HostDaemon& from,
                                                     ImageCheck& images, std::string name,
                                                     const json& used, bool compares_builds);
