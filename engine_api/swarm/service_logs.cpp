@@ -23,8 +23,9 @@ constexpr std::chrono::milliseconds new_tasks_look{250}, slow_client_look{10};
 /// Shared by the request and the readers of the containers.
 struct MergedLog {
   struct Source {
-    std::shared_ptr<http::UpstreamCall> call;  ///< Null while it is not read.
-    std::optional<std::int64_t> read_until;    ///< Nanoseconds since 1970.
+    std::shared_ptr<http::UpstreamCall> call = {};  ///< Null while it is not read.
+    std::optional<std::int64_t> read_until = {};    ///< Nanoseconds since 1970.
+    bool is_removed = false;
   };
 
   MergedLog(ApiContext& api, Query asked)
@@ -40,6 +41,7 @@ struct MergedLog {
   Wakeup news;
   std::map<std::string, Source> sources;        ///< By container.
   std::map<std::string, std::string> failures;  ///< By host.
+  std::vector<TaskLog> removed;  ///< Docker no longer has these. Their kept logs are sent instead.
   std::string unsent;
   bool is_over = false;
 };
@@ -80,6 +82,14 @@ asio::awaitable<void> read_task_log(std::shared_ptr<MergedLog> log, HerdNode hos
   LogLines lines(query_flag(log->query, "details") ? task.details : "",
                  query_flag(log->query, "timestamps"));
   auto done = co_await begin_download(context, std::move(host), *call, log_target(*log, task));
+  // The daemon answers 409 while it removes a container, and 404 afterwards.
+  if (!done && done.error().code == errc::docker_refused &&
+      (call->head().result_int() == 404 || call->head().result_int() == 409)) {
+    if (!source.read_until) log->removed.push_back(std::move(task));
+    source = {.is_removed = true};
+    log->news.wake();
+    co_return;
+  }
   std::string arrived;
   if (done) call->decode_into(&arrived, limits::upstream_response_bytes);
   for (bool goes_on = done.has_value(); goes_on && !log->is_over;) {
@@ -108,7 +118,9 @@ void read_new_tasks(const std::shared_ptr<MergedLog>& log, const std::vector<Tas
   const std::vector<HerdNode> hosts = context.herd.nodes();
   for (const TaskLog& task : tasks) {
     const auto known = log->sources.find(task.container);
-    if (known != log->sources.end() && (known->second.call != nullptr || !task.runs)) continue;
+    if (known != log->sources.end() &&
+        (known->second.call != nullptr || known->second.is_removed || !task.runs))
+      continue;
     const auto host =
         std::ranges::find(hosts, task.host, [](const HerdNode& each) { return each.view.name; });
     if (host == hosts.end()) {
@@ -189,6 +201,10 @@ asio::awaitable<void> serve_service_logs(ApiContext& context, ApiRequest& reques
     }
     if (const std::string piece = std::exchange(log->unsent, ""); !piece.empty()) {
       is_open = co_await exchange.write(piece);
+    } else if (!log->removed.empty()) {
+      TaskLog task = std::move(log->removed.back());
+      log->removed.pop_back();
+      is_open = co_await send_kept_log(*log, exchange, std::move(task), is_raw);
     } else if (log->is_being_read() || (follows && tasks)) {
       co_await log->news.wait(context.clock, new_tasks_look);
     } else {

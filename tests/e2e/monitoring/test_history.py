@@ -98,12 +98,29 @@ def test_the_logs_of_failed_tasks_of_terminals_and_of_moved_tasks_are_kept(swarm
     assert deploy(swarm, tmp_path, "blog", 4, script=long_lines, more="logging: {options: {max-size: 500m}}") == 0
     until(lambda: "the end" in dockherd("logs", "--tail", "1", "blog/web").out, 60, interval=0.5)
     dockherd("restart", "blog/web")
-    # While Docker removes the old container, it refuses to read its log, and the command says that its output is incomplete.
-    until(lambda: sum(name.startswith("blog_web") for name in swarm.containers()) == 1, 60, interval=0.5)
     lines = words(swarm.docker("service", "logs", "--since", "1h", "blog_web").out)
     assert lines[0] == "hello 1" and "the end" in lines
     assert "restart service blog/web" in dockherd("timeline", "blog").out
     dockherd("down", "blog")
+
+
+@pytest.mark.long  # The first test has the logs of tasks that are gone.
+def test_a_log_is_complete_while_docker_removes_an_old_container(swarm: Swarm, tmp_path: pathlib.Path) -> None:
+    slow_to_remove = "mkdir /many; cd /many; seq 100000 | xargs touch; echo filled; sleep 600"
+    assert deploy(swarm, tmp_path, "slow", 1, script=slow_to_remove) == 0
+    until(lambda: "filled" in swarm.docker("service", "logs", "slow_web").out, 120, interval=0.5)
+    (old,) = swarm.herd.everywhere("ps", "-q", "--filter", "name=slow_web")
+    swarm.docker("service", "update", "-d", "--args", "sleep 600", "slow_web")
+    seen = set()
+
+    def is_removed() -> bool:
+        log = swarm.docker("service", "logs", "slow_web", check=False)
+        seen.add((log.code, words(log.out).count("filled")))
+        return old not in swarm.herd.everywhere("ps", "-aq")
+
+    until(is_removed, 120, backoff=0)
+    assert seen == {(0, 1)}
+    swarm.dockherd()("down", "slow")
 
 
 def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathlib.Path) -> None:
