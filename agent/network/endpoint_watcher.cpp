@@ -120,7 +120,7 @@ asio::awaitable<void> EndpointWatcher::look_up(std::string container) {
   std::string warning = internal_dns_warning(inspection, networks_, docker_.version().version);
   if (asker.misses_other_hosts)
     warning =
-        "it cannot resolve containers on other hosts: create it through the herd, in a herd-wide "
+        "it cannot resolve containers on other hosts: recreate it through the herd, in a herd-wide "
         "network";
   herd_.warn_of(container, text_at(inspection, {"Config", "Labels", trust::owner_label}),
                 fault_kinds::names, warning);

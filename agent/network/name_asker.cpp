@@ -7,6 +7,7 @@
 #include "base/address.hpp"
 #include "base/json_path.hpp"
 #include "base/split.hpp"
+#include "engine_api/networks/address_ranges.hpp"
 #include "engine_api/networks/asked.hpp"
 
 namespace dockherd::agent {
@@ -29,12 +30,12 @@ void add_links(const json& links, NameAsker& asker) {
 
 /// Newer daemons give a container no default route in internal networks, and show no gateway.
 bool has_route_to(const std::string& server, const json& joined) {
-  const auto address = boost::asio::ip::make_address_v4(server).to_uint();
-  return std::ranges::any_of(joined, [address](const json& endpoint) {
+  const engine_api::Subnet wanted(boost::asio::ip::make_address_v4(server), 32);
+  return std::ranges::any_of(joined, [&wanted](const json& endpoint) {
     const auto subnet = engine_api::parse_subnet(find_text(endpoint, "IPAddress") + "/" +
                                                  dump_json(member_at(endpoint, {"IPPrefixLen"})));
     return !find_text(endpoint, "Gateway").empty() ||
-           (subnet && (address & subnet->netmask().to_uint()) == subnet->network().to_uint());
+           (subnet && engine_api::overlap(*subnet, wanted));
   });
 }
 

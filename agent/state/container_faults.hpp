@@ -27,7 +27,9 @@ inline constexpr FaultKind health{
     bandwidth{"bandwidth", Affects::container,
               "Check that dockherd-net runs on its host, or remove its bandwidth limit."},
     label{"label", Affects::container, "Correct the label, and recreate the container."},
-    names{"names", Affects::container, "Recreate it through the herd."},
+    names{"names", Affects::container,
+          "Recreate it through the herd. If the warning stays, add a herd-wide network that is not "
+          "internal."},
     image{"image", Affects::container,
           "Deploy it again, so that all its tasks run the same image."},
     volumes{"volumes", Affects::container,
