@@ -86,6 +86,12 @@ asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
   if (!trust::replace_file(file(".cfg"), config)) {
     co_return Error(errc::internal, file(".cfg") + ": " + std::strerror(errno));
   }
+  // Only a process that answers can give its sockets to a new one.
+  for (next_check_ = {}; runs();) {
+    co_await end_if_hung();
+    if (missed_checks_ == 0) break;
+    co_await clock_.sleep_until(next_check_);
+  }
   const bool takes_over = runs();
   const auto child = spawn(takes_over);
   if (!child) co_return child.error();
@@ -96,7 +102,7 @@ asio::awaitable<Result<void>> HaproxyProcess::start(std::string config) {
     co_await clock_.sleep_for(haproxy_start_look);
     has_ended = ::waitpid(*child, nullptr, WNOHANG) != 0;
     if (has_ended) break;
-    const auto told = co_await exchange("show info");
+    const auto told = co_await ask("show info");
     if (!told || told->find(own) == told->npos) continue;
     if (process_ != 0) former_.push_back(process_);
     if (former_.size() > most_former_processes) ::kill(former_.front(), SIGTERM);

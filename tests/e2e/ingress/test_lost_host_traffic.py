@@ -182,6 +182,16 @@ def test_a_hung_haproxy_is_restarted_and_a_host_without_one_is_taken_out_of_dns(
     until(lambda: site.resolves_to(site.hosts) and health(site) == [200] * 3, 60, interval=0.5)
 
 
+@pytest.mark.long  # The test above has a process that hangs while nothing changes.
+def test_a_hung_haproxy_is_restarted_while_routes_and_ports_change(site: VisitedHerd) -> None:
+    serving, hung, _ = site.hosts
+    processes.freeze(*processes.children_of(hung.proxy))
+    site.create("other", [serving], ROUTE, {7008: 7})
+    until(lambda: visit(hung)[0] == 200, 120)
+    with echo_connection(hung.address, 7008, serving) as connection:
+        assert echoes(connection)
+
+
 def test_the_nsupdate_hook_replaces_records_and_reports_refusals(tmp_path: pathlib.Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as unused:
         port = unused.getsockname()[1]
