@@ -216,7 +216,7 @@ def test_a_freeze_that_does_not_complete_is_thawed_and_tried_again(pair: Pair, t
     pair.begin()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         sending = pool.submit(pair.send, f"send-frozen {root} 20000 {container}")
-        until(lambda: (scope / "cgroup.freeze").read_text() == "0", 30, what="it is thawed", interval=0.001)
+        until(lambda: (scope / "cgroup.freeze").read_text() == "0", 30, what="it is thawed", interval=0.001, backoff=0)  # A thaw lasts 10 ms.
         (scope / "cgroup.events").write_text("frozen 1")
         assert sending.result()["flaw"] == ""
 
