@@ -60,7 +60,7 @@ class SimDisks::SimTool final : public agent::VolumeTool {
     return !has_ended_ && host_.alive() && host_.daemon_up() && host_.incarnation() == agent_ &&
            containers.contains(id_) && containers.at(id_).state == fakes::ContainerState::running &&
            !world.network.is_cut(caller_.number(), host_.number()) &&
-           !world.random.chance(disks_.failure);
+           !disks_.failing_hosts.contains(host_.hostname()) && !world.random.chance(disks_.failure);
   }
 
   Error broken() {

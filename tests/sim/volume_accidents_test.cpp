@@ -132,15 +132,9 @@ class VolumeAccidents : StandbySimulation {
 
   enum class Meanwhile { it_is_replaced, the_volume_is_handed_over };
 
-  /// A snapshot with the machine's memory also restores what the agent knows, so the agent misses
-  /// the absent standby's last round. Here that round is added to the standby's disk instead.
   std::set<std::string> forget_the_last_round_of_an_absent_standby(Meanwhile meanwhile) {
     SimHost &host = world.host(primary), &standby = standby_host(0);
-    power_off(standby);
-    SimDisk& disk = disks.of[standby.hostname()];
-    const int forgotten_write = 1'000'000;
-    for (auto& [path, copy] : disk.copies) copy.moment += 1;
-    for (auto& [path, files] : disk.folders) files.insert(forgotten_write);
+    power_off_after_a_forgotten_round(standby);
     if (meanwhile == Meanwhile::it_is_replaced) {
       run_for(90s);
     } else {
@@ -156,6 +150,20 @@ class VolumeAccidents : StandbySimulation {
     standby.start_agent();
     run_for(30s);
     heal();
+    recover_with_newest_of({forgotten_write});
+    return checker.complaints;
+  }
+
+  /// The standby is up when the herd replaces it, but has not taken another round.
+  std::set<std::string> forget_the_last_round_of_a_failing_standby() {
+    SimHost& standby = standby_host(0);
+    power_off_after_a_forgotten_round(standby);
+    disks.failing_hosts = {standby.hostname()};
+    heal();
+    run_for(90s);
+    if (&standby_host(0) == &standby) return {"it was not replaced"};
+    disks.failing_hosts.clear();
+    run_for(90s);
     recover_with_newest_of({forgotten_write});
     return checker.complaints;
   }
@@ -202,6 +210,8 @@ class VolumeAccidents : StandbySimulation {
   }
 
  private:
+  static constexpr int forgotten_write = 1'000'000;
+
   struct Snapshot {
     std::map<std::string, std::string> state;
     std::map<std::string, json> volumes;
@@ -219,6 +229,15 @@ class VolumeAccidents : StandbySimulation {
 
   SimHost& standby_host(std::size_t index) {
     return world.host(find_text(row()["standbys"][index], "host"));
+  }
+
+  /// A snapshot with the machine's memory also restores what the agent knows, so the agent misses
+  /// the absent standby's last round. Here that round is added to the standby's disk instead.
+  void power_off_after_a_forgotten_round(SimHost& standby) {
+    power_off(standby);
+    SimDisk& disk = disks.of[standby.hostname()];
+    for (auto& [path, copy] : disk.copies) copy.moment += 1;
+    for (auto& [path, files] : disk.folders) files.insert(forgotten_write);
   }
 
   /// As `zfs rollback` does, under the running daemon and agent.
@@ -405,6 +424,11 @@ TEST(VolumeAccidents, a_standby_keeps_a_round_that_the_primary_has_forgotten) {
     EXPECT_THAT(VolumeAccidents(1, 3, 1).forget_the_last_round_of_an_absent_standby(meanwhile),
                 testing::IsEmpty())
         << static_cast<int>(meanwhile);
+}
+
+TEST(VolumeAccidents, a_standby_that_is_replaced_while_it_is_up_keeps_a_forgotten_round) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 1).forget_the_last_round_of_a_failing_standby(),
+              testing::IsEmpty());
 }
 
 TEST(VolumeAccidents, stamps_from_before_a_failover_do_not_hide_a_restored_snapshot) {

@@ -1,6 +1,7 @@
 #include "agent/controllers/standby/copy_holder.hpp"
 
 #include "agent/controllers/leader.hpp"
+#include "agent/controllers/standby/last_rounds.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "agent/runtime/replace/same_image.hpp"
 

@@ -127,14 +127,6 @@ void pass_over(VolumeGroup& group, const std::set<std::string>& standbys, std::i
   std::erase_if(group.standbys, [&](const auto& each) { return standbys.contains(each.host); });
 }
 
-bool has_forgotten_round(const VolumeGroup& group, const std::string& host,
-                         const CopyReport& copy) {
-  const auto sent = group.last_sent.find(host);
-  // Earlier releases leave the entry when they close the copy, or send it a later epoch's rounds.
-  return sent != group.last_sent.end() && !copy.is_closed &&
-         copy.moment.first == sent->second.first && copy.moment > sent->second;
-}
-
 void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now) {
   // Until now one could have dropped its data, trusting in the primary that is lost.
   // It may have begun to turn that into a copy.

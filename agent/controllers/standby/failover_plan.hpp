@@ -46,10 +46,6 @@ Result<FailoverChoice> choose_copy(const VolumeGroup& group, const FailoverFacts
 /// These standbys leave the group, and keep their copies under other names.
 void pass_over(VolumeGroup& group, const std::set<std::string>& standbys, std::int64_t now);
 
-/// Whether the copy has a round that the primary did not know of when it wrote the record. That
-/// happens when a virtual machine is restored with its memory.
-bool has_forgotten_round(const VolumeGroup& group, const std::string& host, const CopyReport& copy);
-
 /// `is_copied`: the old primary has stopped its containers, and has sent all their changes.
 void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied, std::int64_t now);
 

@@ -322,6 +322,14 @@ std::set<std::string> PrimaryGuard::unseen_standbys(const VolumeGroup& group) co
   return hosts;
 }
 
+CopyMoment PrimaryGuard::moment_of_copy(const VolumeGroup& group,
+                                        const std::string& standby) const {
+  const Guarded* const guarded = find(group);
+  if (guarded == nullptr || !guarded->copies.contains(standby) || guarded->newer_on == standby)
+    return {};
+  return guarded->copies.at(standby).moment;
+}
+
 std::int64_t PrimaryGuard::latest_moment(const VolumeGroup& group) const {
   return find(group) == nullptr ? 0 : find(group)->latest_moment;
 }

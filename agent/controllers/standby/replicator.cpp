@@ -1,9 +1,9 @@
 #include "agent/controllers/standby/replicator.hpp"
 
 #include <fmt/format.h>
-#include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 
 namespace dockherd::agent {
 
@@ -156,31 +156,18 @@ void Replicator::tend(const GroupVersion& group) {
                 std::chrono::seconds(2));
 }
 
-/// If this host was restored from a snapshot, the copy may be the newest data. Its host keeps it
-/// under another name if this agent has never seen it, or if it is newer than this agent knows.
-void Replicator::drop(const KnownGroup& group, const std::string& host, VolumeGroup& next) {
-  const StandbyHost* const standby = next.standby_on(host);
-  if (standby == nullptr) return;
-  if (group.wanted.standbys == 0) {
-    next.last_sent.erase(host);
-  } else if (standby->is_whole && !copy_of(group, host)->taken) {
-    pass_over(next, {host}, wall_seconds(herd_));
-  } else if (!working_host(daemons_, host)) {
-    note_last_round(group, host, next);
-  }
-  std::erase_if(next.standbys, [&host](const StandbyHost& each) { return each.host == host; });
-}
-
-void Replicator::note_last_round(const KnownGroup& group, const std::string& host,
-                                 VolumeGroup& next) {
+/// For an edit that notes the last round. The next round then removes that note first, even if this
+/// agent has not learned that the edit was written.
+KnownCopy Replicator::copy_to_note(const KnownGroup& group, const std::string& host) {
   const auto copy = copy_of(group, host);
-  if (copy->latest == CopyMoment()) return;
-  next.last_sent[host] = copy->latest;
-  copy->may_have_limit = true;
+  copy->may_have_bounds = true;
+  return {std::max(copy->latest, guard_.moment_of_copy(group, host)), copy->taken.has_value(),
+          lower_case(copy->report.error).find("no space left") != std::string::npos};
 }
 
 void Replicator::note_last_rounds(const KnownGroup& group, VolumeGroup& next) {
-  for (const StandbyHost& standby : next.standbys) note_last_round(group, standby.host, next);
+  for (const StandbyHost& standby : next.standbys)
+    note_last_round(next, standby.host, copy_to_note(group, standby.host).latest);
 }
 
 /// Fails while standbys are missing, so that the search for them is backed off.
@@ -197,6 +184,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
   added.resize(std::min(added.size(), plan.missing));
   plan.replaceable.resize(std::min(plan.replaceable.size(), added.size()));
   for (const std::string& host : plan.replaceable) replication->avoided[host] = now;
+  std::vector<std::string> leaving = plan.dropped;
+  leaving.insert(leaving.end(), plan.replaceable.begin(), plan.replaceable.end());
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
     for (const StandbySight& sight : sights) {
       StandbyHost* const standby = next.standby_on(sight.standby.host);
@@ -204,8 +193,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
       standby->is_whole = sight.standby.is_whole;
       standby->is_late = sight.standby.is_late;
     }
-    for (const std::string& host : plan.dropped) drop(*group, host, next);
-    for (const std::string& host : plan.replaceable) drop(*group, host, next);
+    for (const std::string& host : leaving)
+      drop_standby(next, host, copy_to_note(*group, host), wall_seconds(herd_));
     for (const std::string& host : added) {
       if (!next.standby_on(host) && !next.volumes.empty()) next.standbys.push_back({host});
     }

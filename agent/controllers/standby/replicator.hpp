@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include "agent/controllers/standby/copy_session.hpp"
+#include "agent/controllers/standby/last_rounds.hpp"
 #include "agent/controllers/standby/primary_guard.hpp"
 #include "agent/controllers/standby/standby_chooser.hpp"
 #include "agent/controllers/standby/standby_plan.hpp"
@@ -61,7 +62,7 @@ class Replicator {
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
     CopyMoment latest{};                    // Found there, or sent. Zeros: not reached yet.
-    bool may_have_limit = false;            // The record may have `at_most` or `last_sent` for it.
+    bool may_have_bounds = false;           // The record may have `at_most` or `last_sent` for it.
     std::vector<std::string> prepared_for;  // The ids of containers.
     std::set<std::string> images;           // The ids of those that it has been given.
     std::weak_ptr<void> need;
@@ -82,8 +83,7 @@ class Replicator {
   StandbySight sight_of(const KnownGroup& group, const StandbyHost& standby);
   asio::awaitable<Result<void>> change_standbys(GroupVersion group,
                                                 std::vector<StandbySight> sights);
-  void drop(const KnownGroup& group, const std::string& host, VolumeGroup& next);
-  void note_last_round(const KnownGroup& group, const std::string& host, VolumeGroup& next);
+  KnownCopy copy_to_note(const KnownGroup& group, const std::string& host);
   void tell_changes(const KnownGroup& group, const std::vector<StandbySight>& sights);
   asio::awaitable<Result<void>> scheduled_round(std::string key, std::string host);
   asio::awaitable<Result<void>> compare_with_copy(const GroupVersion& group,
@@ -91,8 +91,8 @@ class Replicator {
                                                   const CopySession& session);
   asio::awaitable<Result<void>> send_round(GroupVersion group, std::string host, Copy& copy,
                                            std::uint64_t& bytes);
-  asio::awaitable<Result<void>> set_limit(GroupVersion group, std::string host, CopyMoment limit);
-  asio::awaitable<Result<void>> clear_limits(GroupVersion group, std::string host);
+  asio::awaitable<Result<void>> set_bounds(GroupVersion group, std::string host, CopyMoment limit);
+  asio::awaitable<Result<void>> clear_bounds(GroupVersion group, std::string host);
   asio::awaitable<Result<void>> record_unseen(GroupVersion group, std::set<std::string> hosts);
   std::int64_t next_moment(Replication& replication, const KnownGroup& group) const;
 

@@ -24,7 +24,8 @@ asio::awaitable<Result<void>> check_not_being_removed(HostDaemon daemon, GroupVe
   co_return Result<void>();
 }
 
-bool has_limit(const VolumeGroup& group, const std::string& host) {
+/// Whether the record says how new the copy can be, which the next round would make untrue.
+bool has_bounds(const VolumeGroup& group, const std::string& host) {
   const StandbyHost* const standby = group.standby_on(host);
   return standby != nullptr && (standby->at_most != CopyMoment() || group.last_sent.contains(host));
 }
@@ -44,19 +45,19 @@ std::int64_t Replicator::next_moment(Replication& replication, const KnownGroup&
   return last;
 }
 
-asio::awaitable<Result<void>> Replicator::set_limit(GroupVersion group, std::string host,
-                                                    CopyMoment limit) {
+asio::awaitable<Result<void>> Replicator::set_bounds(GroupVersion group, std::string host,
+                                                     CopyMoment limit) {
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
     StandbyHost* const standby = next.standby_on(host);
     if (standby == nullptr) return Result<void>();
     standby->at_most = limit;
-    if (!working_host(daemons_, host)) note_last_round(*group, host, next);
+    note_last_round(next, host, copy_to_note(*group, host).latest);
     return Result<void>();
   };
   co_return co_await book_.change(group, edit);
 }
 
-asio::awaitable<Result<void>> Replicator::clear_limits(GroupVersion group, std::string host) {
+asio::awaitable<Result<void>> Replicator::clear_bounds(GroupVersion group, std::string host) {
   const VolumeBook::Edit edit = [&host](VolumeGroup& next) -> Result<void> {
     StandbyHost* const standby = next.standby_on(host);
     if (standby == nullptr) return Error(errc::declined, host + " is no longer a standby");
@@ -122,9 +123,9 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
   if (!done) co_return done;
   // Whoever notes the last round from now on gets this one. A commit that fails may count.
   copy.latest = {group->epoch, round->moment};
-  if (copy.may_have_limit || has_limit(*group, host)) {
-    if (done = co_await clear_limits(group, host); !done) co_return done;
-    copy.may_have_limit = false;
+  if (copy.may_have_bounds || has_bounds(*group, host)) {
+    if (done = co_await clear_bounds(group, host); !done) co_return done;
+    copy.may_have_bounds = false;
   }
   done = co_await session->stamp(host, round->moment);
   if (done) done = co_await session->commit(group, *round, herd_.clock.now());
@@ -168,9 +169,9 @@ asio::awaitable<Result<void>> Replicator::round(std::string key, std::string hos
   const StandbyHost* const standby = now == nullptr ? nullptr : now->standby_on(host);
   if (standby != nullptr && standby->at_most == CopyMoment() && now->standbys.size() > 1 &&
       now->epoch == group->epoch) {
-    copy->may_have_limit = true;
+    copy->may_have_bounds = true;
     const CopyMoment limit(group->epoch, next_moment(*replication_of(*group), *group));
-    co_await set_limit(group, host, limit);
+    co_await set_bounds(group, host, limit);
   }
   co_return done;
 }

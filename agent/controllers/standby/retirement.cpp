@@ -232,7 +232,10 @@ asio::awaitable<Result<void>> Retirement::put_data_aside(GroupVersion group, For
   if (done && former.has_copy) done = co_await copies_.remove(group->id);
   if (!kept.empty()) {
     const std::string text =
-        former.host + " keeps its data from before a failover as " + join(kept);
+        former.host +
+        (former.was_primary ? " keeps its data from before a failover as "
+                            : " keeps its standby copy, which may have newer data, as ") +
+        join(kept);
     herd_.log->warn("{}", text);
     const json details{{"volumes", former.volumes}, {"host", former.host}, {"kept", kept}};
     webhook_.tell("volume-kept", text, details);

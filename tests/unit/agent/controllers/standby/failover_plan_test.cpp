@@ -26,18 +26,6 @@ std::string chosen(const VolumeGroup& group, const FailoverFacts& facts) {
   return choice ? choice->host : choice.error().message;
 }
 
-TEST(FailoverPlan, a_copy_is_compared_with_the_last_round_that_it_was_sent) {
-  VolumeGroup group = group_on_a();
-  group.last_sent["b"] = {1, 5};
-  EXPECT_FALSE(has_forgotten_round(group, "b", copy_at(1, 5)));
-  EXPECT_TRUE(has_forgotten_round(group, "b", copy_at(1, 6)));
-  EXPECT_FALSE(has_forgotten_round(group, "b", copy_at(2, 6)));
-  EXPECT_FALSE(has_forgotten_round(group, "c", copy_at(1, 6)));
-
-  pass_over(group, {"b"}, 0);
-  EXPECT_TRUE(group.last_sent.empty());
-}
-
 TEST(FailoverPlan, takes_the_newest_copy_whatever_the_clocks_of_earlier_primaries_said) {
   EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(1, 5)}, {"c", copy_at(1, 6)}}}), "c");
   EXPECT_EQ(chosen(group_on_a(), {{{"b", copy_at(2, 5)}, {"c", copy_at(1, 6)}}}), "b");

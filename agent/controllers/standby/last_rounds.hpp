@@ -1,0 +1,25 @@
+// Protects a copy that is newer than its primary knows, which happens when a virtual machine is
+// restored with its memory. The primary notes the last round that it knows of in the record, and
+// the copy's host compares that with the copy before it removes or overwrites it. Pure.
+#pragma once
+
+#include <string>
+#include "agent/controllers/standby/failover_plan.hpp"
+
+namespace dockherd::agent {
+
+/// What the primary's agent knows of a copy.
+struct KnownCopy {
+  CopyMoment latest{};  ///< Zeros: it has not been reached, or is not whole.
+  bool is_whole = false;
+  bool is_disk_full = false;
+};
+
+void note_last_round(VolumeGroup& group, const std::string& host, CopyMoment latest);
+
+/// Removes a standby from the record, so that its host deletes only a copy that has nothing new.
+void drop_standby(VolumeGroup& group, const std::string& host, KnownCopy copy, std::int64_t now);
+
+bool has_forgotten_round(const VolumeGroup& group, const std::string& host, const CopyReport& copy);
+
+}  // namespace dockherd::agent

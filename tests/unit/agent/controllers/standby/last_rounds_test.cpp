@@ -1,0 +1,85 @@
+#include "agent/controllers/standby/last_rounds.hpp"
+
+#include <gtest/gtest.h>
+
+namespace dockherd::agent {
+namespace {
+
+struct LastRounds : testing::Test {
+  LastRounds() {
+    group.primary = "a";
+    group.epoch = 2;
+    group.volumes["db"].policy = {{"dockherd.standby", "1"}};
+    group.standbys = {{"whole", true}, {"new", false}};
+  }
+
+  bool keeps(const std::string& host, CopyMoment moment) const {
+    return group.former_on(host) != nullptr || has_forgotten_round(group, host, {moment});
+  }
+
+  VolumeGroup group;
+};
+
+TEST_F(LastRounds, a_dropped_copy_is_kept_only_if_it_is_newer_than_the_primary_knew) {
+  drop_standby(group, "whole", {{2, 5}, true}, 0);
+  EXPECT_EQ(group.standby_on("whole"), nullptr);
+  EXPECT_FALSE(keeps("whole", {2, 5}));
+  EXPECT_TRUE(keeps("whole", {2, 6}));
+  EXPECT_FALSE(keeps("new", {2, 6}));
+}
+
+TEST_F(LastRounds, the_first_round_after_a_failover_can_be_forgotten) {
+  drop_standby(group, "whole", {{1, 5}, true}, 0);
+  EXPECT_FALSE(keeps("whole", {1, 5}));
+  EXPECT_FALSE(keeps("whole", {2, handed_over_moment}));
+  EXPECT_TRUE(keeps("whole", {2, 3}));
+}
+
+TEST_F(LastRounds, the_end_of_a_first_copy_can_be_forgotten) {
+  drop_standby(group, "new", {}, 0);
+  EXPECT_FALSE(keeps("new", {}));
+  EXPECT_TRUE(keeps("new", {2, 3}));
+}
+
+TEST_F(LastRounds, a_whole_copy_that_was_never_reached_is_always_kept) {
+  drop_standby(group, "whole", {}, 0);
+  EXPECT_TRUE(keeps("whole", {1, 1}));
+}
+
+TEST_F(LastRounds, a_new_primary_leaves_a_note_that_has_not_been_checked) {
+  group.last_sent["whole"] = {1, 5};
+  for (const CopyMoment& latest : {CopyMoment(), CopyMoment(1, 6)}) {
+    note_last_round(group, "whole", latest);
+    EXPECT_TRUE(keeps("whole", {1, 6}));
+  }
+}
+
+TEST_F(LastRounds, a_restored_primary_lowers_a_note_that_it_has_forgotten) {
+  group.last_sent["whole"] = {2, 9};
+  note_last_round(group, "whole", {2, 5});
+  EXPECT_TRUE(keeps("whole", {2, 9}));
+}
+
+TEST_F(LastRounds, a_note_that_an_earlier_release_has_left_is_ignored_and_replaced) {
+  group.last_sent["whole"] = {1, 5};
+  EXPECT_FALSE(keeps("whole", {2, 6}));
+  note_last_round(group, "whole", {2, 6});
+  EXPECT_TRUE(keeps("whole", {2, 7}));
+}
+
+TEST_F(LastRounds, only_an_unfinished_copy_on_a_full_disk_is_deleted_without_a_comparison) {
+  drop_standby(group, "new", {{}, false, true}, 0);
+  drop_standby(group, "whole", {{2, 5}, true, true}, 0);
+  EXPECT_FALSE(group.last_sent.contains("new"));
+  EXPECT_TRUE(keeps("whole", {2, 6}));
+}
+
+TEST_F(LastRounds, no_copy_is_kept_when_the_user_wants_none) {
+  group.volumes["db"].policy = {{"dockherd.standby", "0"}};
+  group.last_sent["whole"] = {2, 5};
+  drop_standby(group, "whole", {}, 0);
+  EXPECT_FALSE(keeps("whole", {2, 6}));
+}
+
+}  // namespace
+}  // namespace dockherd::agent
