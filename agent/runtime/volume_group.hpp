@@ -107,8 +107,8 @@ struct VolumeGroup {
   std::vector<GroupContainer> containers;  ///< Oldest first.
   std::vector<StandbyHost> standbys;
   std::vector<FormerHost> former;
-  /// By host, the last round that it was sent before it went away or the primary changed. The entry
-  /// is removed before the host's next round, or with its copy.
+  /// By host, the last round that it was sent before it failed, was replaced or got a new primary.
+  /// The entry is removed before the host's next round, or with its copy.
   std::map<std::string, CopyMoment> last_sent;
 
   // What is left of a failover.

@@ -4,6 +4,7 @@
 #include "agent/controllers/standby/last_rounds.hpp"
 #include "agent/controllers/standby/volume_places.hpp"
 #include "agent/runtime/replace/same_image.hpp"
+#include "base/text.hpp"
 
 namespace dockherd::agent {
 
@@ -124,9 +125,15 @@ std::shared_ptr<void> CopyHolder::end_at_promotion(const std::string& group_id,
 /// name.
 asio::awaitable<Result<void>> CopyHolder::keep_if_newer(GroupVersion group) {
   const std::string& self = herd_.settings.hostname;
-  if (!group->last_sent.contains(self) || group->primary == self) co_return Result<void>();
+  if (!group->last_sent.contains(self) || group->primary == self || group->wanted.standbys == 0)
+    co_return Result<void>();
   const auto copy = co_await report(group, true);
-  if (!copy) co_return copy.error();
+  if (!copy) {
+    herd_.log->warn(
+        "a standby copy stays until it can be checked for newer data volume={} error={}",
+        group->names(), loggable(copy.error().message, 512));
+    co_return copy.error();
+  }
   if (!has_forgotten_round(*group, self, *copy)) co_return Result<void>();
   const VolumeBook::Edit keep = [&](VolumeGroup& next) {
     if (has_forgotten_round(next, self, *copy)) pass_over(next, {self}, wall_seconds(herd_));

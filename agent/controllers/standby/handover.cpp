@@ -55,16 +55,18 @@ std::optional<Duration> Handover::reconcile() {
 
 /// After a rollback. The target's copy may have been used up, so it is made anew.
 asio::awaitable<Result<void>> Handover::forget_move(GroupVersion group) {
-  bool is_used_up = false;
+  bool is_used_up = false, is_silent = false;
   if (group->standby_on(group->moving_to) != nullptr) {
     json question = reference_to(*group);
     question["fresh"] = true;
     const auto copy = co_await ask_about_volume(herd_, group->moving_to, "copy",
                                                 std::move(question), longest_volume_step);
-    is_used_up = !copy || member_at(*copy, {"is_closed"}) == true;
+    is_silent = !copy;
+    is_used_up = copy && member_at(*copy, {"is_closed"}) == true;
   }
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
     if (mover_.is_busy(next.move)) return Result<void>();
+    if (is_silent) replicator_.drop(*group, group->moving_to, next);
     std::erase_if(next.standbys, [&](const StandbyHost& each) {
       return is_used_up && each.host == next.moving_to;
     });

@@ -5,21 +5,26 @@
 namespace dockherd::agent {
 
 void note_last_round(VolumeGroup& group, const std::string& host, CopyMoment latest) {
-  // This primary can have forgotten only rounds of its own epoch, beginning with the first.
+  const auto old = group.last_sent.find(host);
+  const bool has_note = old != group.last_sent.end();
+  // A whole copy that was never reached is protected as unseen.
+  const StandbyHost* const standby = group.standby_on(host);
+  if (latest == CopyMoment() && (has_note || (standby != nullptr && standby->is_whole))) return;
+  // Without a known round in this epoch, any round of this epoch counts as forgotten.
   CopyMoment note = std::max(latest, CopyMoment(group.epoch, handed_over_moment));
-  // An older note has not been checked yet, unless an earlier release has sent rounds since.
-  if (const auto old = group.last_sent.find(host);
-      old != group.last_sent.end() && old->second.first >= latest.first)
-    note = std::min(note, old->second);
+  // Keep a lower note, which the host has not checked yet, unless an older agent has left it.
+  if (has_note && old->second.first >= latest.first) note = std::min(note, old->second);
   group.last_sent[host] = note;
 }
 
 void drop_standby(VolumeGroup& group, const std::string& host, KnownCopy copy, std::int64_t now) {
   const StandbyHost* const standby = group.standby_on(host);
   if (standby == nullptr) return;
+  const auto note = group.last_sent.find(host);
+  const bool was_whole = standby->is_whole || (note != group.last_sent.end() &&
+                                               note->second.second != handed_over_moment);
   // The comparison needs a container, which cannot start once a first copy has filled the disk.
-  const bool has_filled_disk = !standby->is_whole && copy.is_disk_full;
-  if (group.policy().standbys == 0 || has_filled_disk) {
+  if (group.policy().standbys == 0 || (copy.is_disk_full && !was_whole)) {
     group.last_sent.erase(host);
   } else if (standby->is_whole && !copy.is_whole) {
     pass_over(group, {host}, now);
@@ -32,7 +37,7 @@ void drop_standby(VolumeGroup& group, const std::string& host, KnownCopy copy, s
 bool has_forgotten_round(const VolumeGroup& group, const std::string& host,
                          const CopyReport& copy) {
   const auto sent = group.last_sent.find(host);
-  // Earlier releases leave the entry when they close the copy, or send it a later epoch's rounds.
+  // Older agents do not remove the note, so ignore it for a closed copy or one of another epoch.
   return sent != group.last_sent.end() && !copy.is_closed &&
          copy.moment.first == sent->second.first && copy.moment > sent->second;
 }

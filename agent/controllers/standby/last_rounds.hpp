@@ -15,11 +15,13 @@ struct KnownCopy {
   bool is_disk_full = false;
 };
 
+/// Writes VolumeGroup::last_sent for the host.
 void note_last_round(VolumeGroup& group, const std::string& host, CopyMoment latest);
 
 /// Removes a standby from the record, so that its host deletes only a copy that has nothing new.
 void drop_standby(VolumeGroup& group, const std::string& host, KnownCopy copy, std::int64_t now);
 
+/// Whether the copy has a round that the primary did not know of when it wrote the note.
 bool has_forgotten_round(const VolumeGroup& group, const std::string& host, const CopyReport& copy);
 
 }  // namespace dockherd::agent

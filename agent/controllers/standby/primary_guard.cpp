@@ -325,7 +325,7 @@ std::set<std::string> PrimaryGuard::unseen_standbys(const VolumeGroup& group) co
 CopyMoment PrimaryGuard::moment_of_copy(const VolumeGroup& group,
                                         const std::string& standby) const {
   const Guarded* const guarded = find(group);
-  if (guarded == nullptr || !guarded->copies.contains(standby) || guarded->newer_on == standby)
+  if (guarded == nullptr || !guarded->copies.contains(standby) || !guarded->newer_on.empty())
     return {};
   return guarded->copies.at(standby).moment;
 }

@@ -74,7 +74,7 @@ class PrimaryGuard {
   asio::awaitable<Result<void>> compare_with_copies(GroupVersion group, VolumeTool& tool);
   /// Those whose copies this agent has not compared with the volumes, or has found to be newer.
   std::set<std::string> unseen_standbys(const VolumeGroup& group) const;
-  /// Zeros for a copy that this agent has not seen, or has found to be newer than the volumes.
+  /// Zeros for a copy that this agent has not seen, and while any copy is newer than the volumes.
   CopyMoment moment_of_copy(const VolumeGroup& group, const std::string& standby) const;
   /// The latest moment of any stamp or copy that this agent has seen.
   std::int64_t latest_moment(const VolumeGroup& group) const;

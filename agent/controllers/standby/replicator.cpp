@@ -156,13 +156,18 @@ void Replicator::tend(const GroupVersion& group) {
                 std::chrono::seconds(2));
 }
 
-/// For an edit that notes the last round. The next round then removes that note first, even if this
-/// agent has not learned that the edit was written.
+/// Also makes the next round clear the note, in case the write succeeds without this agent learning
+/// of it.
 KnownCopy Replicator::copy_to_note(const KnownGroup& group, const std::string& host) {
   const auto copy = copy_of(group, host);
   copy->may_have_bounds = true;
   return {std::max(copy->latest, guard_.moment_of_copy(group, host)), copy->taken.has_value(),
-          lower_case(copy->report.error).find("no space left") != std::string::npos};
+          copy->failing_since &&
+              lower_case(copy->report.error).find("no space left") != std::string::npos};
+}
+
+void Replicator::drop(const KnownGroup& group, const std::string& host, VolumeGroup& next) {
+  drop_standby(next, host, copy_to_note(group, host), wall_seconds(herd_));
 }
 
 void Replicator::note_last_rounds(const KnownGroup& group, VolumeGroup& next) {
@@ -184,8 +189,6 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
   added.resize(std::min(added.size(), plan.missing));
   plan.replaceable.resize(std::min(plan.replaceable.size(), added.size()));
   for (const std::string& host : plan.replaceable) replication->avoided[host] = now;
-  std::vector<std::string> leaving = plan.dropped;
-  leaving.insert(leaving.end(), plan.replaceable.begin(), plan.replaceable.end());
   const VolumeBook::Edit edit = [&](VolumeGroup& next) {
     for (const StandbySight& sight : sights) {
       StandbyHost* const standby = next.standby_on(sight.standby.host);
@@ -193,8 +196,8 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
       standby->is_whole = sight.standby.is_whole;
       standby->is_late = sight.standby.is_late;
     }
-    for (const std::string& host : leaving)
-      drop_standby(next, host, copy_to_note(*group, host), wall_seconds(herd_));
+    for (const std::string& host : plan.dropped) drop(*group, host, next);
+    for (const std::string& host : plan.replaceable) drop(*group, host, next);
     for (const std::string& host : added) {
       if (!next.standby_on(host) && !next.volumes.empty()) next.standbys.push_back({host});
     }

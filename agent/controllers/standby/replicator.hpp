@@ -48,6 +48,8 @@ class Replicator {
   asio::awaitable<Result<std::shared_ptr<void>>> need_standby(GroupVersion group, std::string host);
   /// Fills VolumeGroup::last_sent before a handover, because the next primary cannot know it.
   void note_last_rounds(const KnownGroup& group, VolumeGroup& next);
+  /// Takes the host out of the standbys of `next`.
+  void drop(const KnownGroup& group, const std::string& host, VolumeGroup& next);
 
   StandbyReport report(const KnownGroup& group, const std::string& host) const;
   /// Why it has fewer standbys than it asks for; else empty.
@@ -61,7 +63,7 @@ class Replicator {
     Duration interval{};                    // At the last look, to notice a shorter one.
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
-    CopyMoment latest{};                    // Found there, or sent. Zeros: not reached yet.
+    CopyMoment latest{};                    // Of the last round found on the standby or sent to it.
     bool may_have_bounds = false;           // The record may have `at_most` or `last_sent` for it.
     std::vector<std::string> prepared_for;  // The ids of containers.
     std::set<std::string> images;           // The ids of those that it has been given.

@@ -121,7 +121,7 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
   auto done = co_await compare_with_copy(group, host, *session);
   if (done && host != group->primary) done = co_await record_unseen(group, unseen);
   if (!done) co_return done;
-  // Whoever notes the last round from now on gets this one. A commit that fails may count.
+  // Set before the commit, which may take effect even if it reports a failure.
   copy.latest = {group->epoch, round->moment};
   if (copy.may_have_bounds || has_bounds(*group, host)) {
     if (done = co_await clear_bounds(group, host); !done) co_return done;

@@ -74,6 +74,18 @@ TEST_F(LastRounds, only_an_unfinished_copy_on_a_full_disk_is_deleted_without_a_c
   EXPECT_TRUE(keeps("whole", {2, 6}));
 }
 
+TEST_F(LastRounds, a_standby_that_was_added_again_keeps_its_note_also_on_a_full_disk) {
+  group.last_sent["new"] = {2, 5};
+  drop_standby(group, "new", {{}, false, true}, 0);
+  EXPECT_FALSE(keeps("new", {2, 5}));
+  EXPECT_TRUE(keeps("new", {2, 6}));
+}
+
+TEST_F(LastRounds, a_whole_copy_gets_no_note_before_it_has_been_reached) {
+  note_last_round(group, "whole", {});
+  EXPECT_TRUE(group.last_sent.empty());
+}
+
 TEST_F(LastRounds, no_copy_is_kept_when_the_user_wants_none) {
   group.volumes["db"].policy = {{"dockherd.standby", "0"}};
   group.last_sent["whole"] = {2, 5};
