@@ -14,7 +14,9 @@ struct LastRounds : testing::Test {
   }
 
   bool keeps(const std::string& host, CopyMoment moment) const {
-    return group.former_on(host) != nullptr || has_forgotten_round(group, host, {moment});
+    CopyReport copy;
+    copy.moment = moment;
+    return group.former_on(host) != nullptr || has_forgotten_round(group, host, copy);
   }
 
   VolumeGroup group;
