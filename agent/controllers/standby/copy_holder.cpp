@@ -129,11 +129,16 @@ asio::awaitable<Result<void>> CopyHolder::keep_if_newer(GroupVersion group) {
     co_return Result<void>();
   const auto copy = co_await report(group, true);
   if (!copy) {
-    herd_.log->warn(
-        "a standby copy stays until it can be checked for newer data volume={} error={}",
-        group->names(), loggable(copy.error().message, 512));
+    // The check needs a container, which cannot start once a first copy has filled the disk.
+    if (herd_.own_status().is_disk_full && is_noted_as_unfinished(*group, self))
+      co_return Result<void>();
+    if (check_failed_.insert(group->id).second)
+      herd_.log->warn(
+          "a standby copy stays until it can be checked for newer data volume={} error={}",
+          group->names(), loggable(copy.error().message, 512));
     co_return copy.error();
   }
+  check_failed_.erase(group->id);
   if (!has_forgotten_round(*group, self, *copy)) co_return Result<void>();
   const VolumeBook::Edit keep = [&](VolumeGroup& next) {
     if (has_forgotten_round(next, self, *copy)) pass_over(next, {self}, wall_seconds(herd_));
@@ -169,6 +174,7 @@ asio::awaitable<Result<void>> CopyHolder::remove(std::string group_id) {
   auto done = co_await stop_receiver(group_id);
   if (done) done = co_await notes_.remove(copy_volume_of(group_id));
   if (done) copies_.erase(group_id);
+  check_failed_.erase(group_id);
   co_return done;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include "agent/controllers/control_loop.hpp"
 #include "agent/controllers/standby/failover_plan.hpp"
@@ -74,6 +75,7 @@ class CopyHolder {
   // By the group's id.
   std::map<std::string, CopyNote> copies_;
   std::map<std::string, std::pair<TimePoint, CopyReport>> reports_;
+  std::set<std::string> check_failed_;
   std::map<std::string, std::weak_ptr<void>> holds_;
   std::map<std::string, std::weak_ptr<std::function<void()>>> readers_;
 };

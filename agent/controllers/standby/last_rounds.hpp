@@ -3,6 +3,7 @@
 // the copy's host compares that with the copy before it removes or overwrites it. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include "agent/controllers/standby/failover_plan.hpp"
 
@@ -10,18 +11,20 @@ namespace dockherd::agent {
 
 /// What the primary's agent knows of a copy.
 struct KnownCopy {
-  CopyMoment latest{};  ///< Zeros: it has not been reached, or is not whole.
+  std::optional<CopyMoment> latest;  ///< None: it has not been reached. Zeros: it is unfinished.
   bool is_whole = false;
-  bool is_disk_full = false;
 };
 
 /// Writes VolumeGroup::last_sent for the host.
-void note_last_round(VolumeGroup& group, const std::string& host, CopyMoment latest);
+void note_last_round(VolumeGroup& group, const std::string& host, std::optional<CopyMoment> latest);
 
 /// Removes a standby from the record, so that its host deletes only a copy that has nothing new.
 void drop_standby(VolumeGroup& group, const std::string& host, KnownCopy copy, std::int64_t now);
 
 /// Whether the copy has a round that the primary did not know of when it wrote the note.
 bool has_forgotten_round(const VolumeGroup& group, const std::string& host, const CopyReport& copy);
+
+/// Whether the note says that the host's first copy was never finished.
+bool is_noted_as_unfinished(const VolumeGroup& group, const std::string& host);
 
 }  // namespace dockherd::agent

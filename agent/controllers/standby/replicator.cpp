@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 
 namespace dockherd::agent {
 
@@ -161,9 +160,11 @@ void Replicator::tend(const GroupVersion& group) {
 KnownCopy Replicator::copy_to_note(const KnownGroup& group, const std::string& host) {
   const auto copy = copy_of(group, host);
   copy->may_have_bounds = true;
-  return {std::max(copy->latest, guard_.moment_of_copy(group, host)), copy->taken.has_value(),
-          copy->failing_since &&
-              lower_case(copy->report.error).find("no space left") != std::string::npos};
+  KnownCopy known{copy->latest, copy->taken.has_value()};
+  if (const CopyMoment seen = guard_.moment_of_copy(group, host);
+      seen > known.latest.value_or(CopyMoment()))
+    known.latest = seen;
+  return known;
 }
 
 void Replicator::drop(const KnownGroup& group, const std::string& host, VolumeGroup& next) {

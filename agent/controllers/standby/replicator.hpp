@@ -63,7 +63,7 @@ class Replicator {
     Duration interval{};                    // At the last look, to notice a shorter one.
     std::optional<TimePoint> taken, failing_since;
     StandbyReport report;
-    CopyMoment latest{};                    // Of the last round found on the standby or sent to it.
+    std::optional<CopyMoment> latest;       // Of the last round found on the standby or sent to it.
     bool may_have_bounds = false;           // The record may have `at_most` or `last_sent` for it.
     std::vector<std::string> prepared_for;  // The ids of containers.
     std::set<std::string> images;           // The ids of those that it has been given.

@@ -127,6 +127,29 @@ def test_a_standby_with_a_full_disk_is_told_of_and_made_anew_elsewhere(standbys:
         full.run(*inside, "umount", "--lazy", copy_on(full))
 
 
+def test_a_replaced_first_copy_is_removed_from_a_full_disk(tmp_path: pathlib.Path) -> None:
+    """No container starts there, so its host cannot check the copy for newer data."""
+    with working_herd(disks=True, lostTaskAfter=5_000) as hosts:
+        herd = Standbys(hosts, tmp_path)
+        primary, full = herd.hosts["host1"], herd.hosts["host2"]
+        herd.dockherd("cordon", "host3")
+        herd.docker("run", "-d", "--init", "--name", "db", "-e", "constraint:node==host1", "-v", "db:/a", "busybox", "sleep", "600")
+        herd.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=80")
+        primary.limit(16)
+        herd.dockherd("volume", "label", "db", "dockherd.standby=1", "dockherd.standby.interval=1s")
+        copy = copy_on(full)
+        until(lambda: any(each.stat().st_blocks > 10_000 for each in copy.rglob("*")), 30, what="the first copy is under way")
+        herd.dockherd("uncordon", "host3")
+        hosts.agents[1].kill()
+        primary.limit(None)
+        assert herd.current("db") == ["host3"]
+        kill_helpers(herd, full)
+        until(lambda: not full.docker("ps", "-q"), 30, what="its helper has ended")
+        with full.disk.filled():
+            herd.repair()
+            until(lambda: not copy.exists(), 60, what="the copy is removed", interval=0.3)
+
+
 def test_a_volume_that_is_removed_and_created_again_gets_its_standby_where_it_is_used(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.current("db")

@@ -23,7 +23,7 @@ struct LastRounds : testing::Test {
 };
 
 TEST_F(LastRounds, a_dropped_copy_is_kept_only_if_it_is_newer_than_the_primary_knew) {
-  drop_standby(group, "whole", {{2, 5}, true}, 0);
+  drop_standby(group, "whole", {CopyMoment(2, 5), true}, 0);
   EXPECT_EQ(group.standby_on("whole"), nullptr);
   EXPECT_FALSE(keeps("whole", {2, 5}));
   EXPECT_TRUE(keeps("whole", {2, 6}));
@@ -31,7 +31,7 @@ TEST_F(LastRounds, a_dropped_copy_is_kept_only_if_it_is_newer_than_the_primary_k
 }
 
 TEST_F(LastRounds, the_first_round_after_a_failover_can_be_forgotten) {
-  drop_standby(group, "whole", {{1, 5}, true}, 0);
+  drop_standby(group, "whole", {CopyMoment(1, 5), true}, 0);
   EXPECT_FALSE(keeps("whole", {1, 5}));
   EXPECT_FALSE(keeps("whole", {2, handed_over_moment}));
   EXPECT_TRUE(keeps("whole", {2, 3}));
@@ -50,7 +50,8 @@ TEST_F(LastRounds, a_whole_copy_that_was_never_reached_is_always_kept) {
 
 TEST_F(LastRounds, a_new_primary_leaves_a_note_that_has_not_been_checked) {
   group.last_sent["whole"] = {1, 5};
-  for (const CopyMoment& latest : {CopyMoment(), CopyMoment(1, 6)}) {
+  for (const std::optional<CopyMoment>& latest :
+       {std::optional<CopyMoment>(), {CopyMoment(1, 6)}}) {
     note_last_round(group, "whole", latest);
     EXPECT_TRUE(keeps("whole", {1, 6}));
   }
@@ -58,33 +59,51 @@ TEST_F(LastRounds, a_new_primary_leaves_a_note_that_has_not_been_checked) {
 
 TEST_F(LastRounds, a_restored_primary_lowers_a_note_that_it_has_forgotten) {
   group.last_sent["whole"] = {2, 9};
-  note_last_round(group, "whole", {2, 5});
+  note_last_round(group, "whole", CopyMoment(2, 5));
   EXPECT_TRUE(keeps("whole", {2, 9}));
 }
 
 TEST_F(LastRounds, a_note_that_an_earlier_release_has_left_is_ignored_and_replaced) {
   group.last_sent["whole"] = {1, 5};
   EXPECT_FALSE(keeps("whole", {2, 6}));
-  note_last_round(group, "whole", {2, 6});
+  note_last_round(group, "whole", CopyMoment(2, 6));
   EXPECT_TRUE(keeps("whole", {2, 7}));
 }
 
-TEST_F(LastRounds, only_an_unfinished_copy_on_a_full_disk_is_deleted_without_a_comparison) {
-  drop_standby(group, "new", {{}, false, true}, 0);
-  drop_standby(group, "whole", {{2, 5}, true, true}, 0);
-  EXPECT_FALSE(group.last_sent.contains("new"));
-  EXPECT_TRUE(keeps("whole", {2, 6}));
+TEST_F(LastRounds, a_first_copy_is_noted_as_unfinished_whether_or_not_it_was_reached) {
+  for (const std::optional<CopyMoment>& latest : {std::optional<CopyMoment>(), {CopyMoment()}}) {
+    group.last_sent.clear();
+    note_last_round(group, "new", latest);
+    EXPECT_TRUE(is_noted_as_unfinished(group, "new"));
+    EXPECT_FALSE(keeps("new", {2, handed_over_moment}));
+  }
 }
 
-TEST_F(LastRounds, a_standby_that_was_added_again_keeps_its_note_also_on_a_full_disk) {
+TEST_F(LastRounds, a_copy_with_a_known_round_is_not_noted_as_unfinished) {
+  drop_standby(group, "whole", {CopyMoment(1, 5), true}, 0);
+  EXPECT_FALSE(is_noted_as_unfinished(group, "whole"));
+  note_last_round(group, "new", std::nullopt);
+  note_last_round(group, "new", CopyMoment(2, 5));
+  EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
+  EXPECT_TRUE(keeps("new", {2, 5}));
+}
+
+TEST_F(LastRounds, a_standby_that_was_added_again_keeps_its_note) {
   group.last_sent["new"] = {2, 5};
-  drop_standby(group, "new", {{}, false, true}, 0);
+  drop_standby(group, "new", {}, 0);
+  EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
   EXPECT_FALSE(keeps("new", {2, 5}));
   EXPECT_TRUE(keeps("new", {2, 6}));
 }
 
+TEST_F(LastRounds, a_primary_that_was_restored_during_a_first_copy_lowers_the_note) {
+  group.last_sent["new"] = {2, 9};
+  drop_standby(group, "new", {CopyMoment(), false}, 0);
+  EXPECT_TRUE(keeps("new", {2, 9}));
+}
+
 TEST_F(LastRounds, a_whole_copy_gets_no_note_before_it_has_been_reached) {
-  note_last_round(group, "whole", {});
+  note_last_round(group, "whole", std::nullopt);
   EXPECT_TRUE(group.last_sent.empty());
 }
 
