@@ -20,11 +20,14 @@ void note_last_round(VolumeGroup& group, const std::string& host,
                      std::optional<CopyMoment> latest) {
   const auto old = group.last_sent.find(host);
   const bool has_note = old != group.last_sent.end();
-  // A whole copy that was never reached is protected as unseen.
   const StandbyHost* const standby = group.standby_on(host);
-  if (!latest && (has_note || (standby != nullptr && standby->is_whole))) return;
+  const bool is_whole = standby != nullptr && standby->is_whole;
+  // A whole copy that was never reached is protected as unseen.
+  if (!latest && (has_note || is_whole)) return;
   if (!latest || *latest == CopyMoment()) {
-    group.last_sent[host] = {group.epoch, unfinished_moment};
+    // The record may know of a round that a restored primary has forgotten.
+    const bool had_round = is_whole || (has_note && !is_noted_as_unfinished(group, host));
+    group.last_sent[host] = {group.epoch, had_round ? handed_over_moment : unfinished_moment};
     return;
   }
   // Without a known round in this epoch, any round of this epoch counts as forgotten.

@@ -100,6 +100,7 @@ TEST_F(LastRounds, a_primary_that_was_restored_during_a_first_copy_lowers_the_no
   group.last_sent["new"] = {2, 9};
   drop_standby(group, "new", {CopyMoment(), false}, 0);
   EXPECT_TRUE(keeps("new", {2, 9}));
+  EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
 }
 
 TEST_F(LastRounds, a_whole_copy_gets_no_note_before_it_has_been_reached) {
