@@ -198,7 +198,8 @@ ON_REQUEST = [
     *(step(f"unit/{folder}", unit, "dev", [folder], processes.PROCESSORS) for folder in UNIT_FOLDERS),
     *(step("long/sim", simulation, f"long-sim-from-{first}", "bench", range(first, first + 250), shards=processes.PROCESSORS)
       for first in range(1, 1001, 250)),
-    step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11), shards=processes.PROCESSORS),
+    step("long/sim", simulation, "long-sim-sanitized", "sanitize", range(1, 11), shards=processes.PROCESSORS,
+         **WITHOUT_USE_AFTER_RETURN),
     step("long/mistakes", planted_mistakes),
     step("long/upgrades", on_hosts, "long-upgrades", "tests/long/test_upgrades.py", limit=7200),
     step("long/accidents", on_hosts, "long-accidents", "-n", "3", "tests/long/test_accident_sequences.py",
