@@ -150,6 +150,28 @@ def test_a_replaced_first_copy_is_removed_from_a_full_disk(tmp_path: pathlib.Pat
             until(lambda: not copy.exists(), 60, what="the copy is removed", interval=0.3)
 
 
+def test_a_replaced_whole_copy_stays_on_a_full_disk_until_it_can_be_checked(tmp_path: pathlib.Path) -> None:
+    with working_herd(disks=True, lostTaskAfter=5_000) as hosts:
+        herd = Standbys(hosts, tmp_path)
+        full, agent = herd.hosts["host2"], hosts.agents[1]
+        herd.dockherd("cordon", "host3")
+        herd.docker("run", "-d", "--init", "--name", "db", "-e", "constraint:node==host1", "-v", "db:/a", "busybox", "sleep", "600")
+        herd.dockherd("volume", "label", "db", "dockherd.standby=1", "dockherd.standby.interval=1s")
+        assert herd.current("db") == ["host2"]
+        copy = copy_on(full)
+        herd.dockherd("uncordon", "host3")
+        agent.kill()
+        until(lambda: herd.current("db") == ["host3"], 60, what="the standby is replaced")
+        kill_helpers(herd, full)
+        until(lambda: not full.docker("ps", "-q"), 30, what="its helper has ended")
+        with full.disk.filled():
+            herd.repair()
+            until(lambda: "stays until it can be checked" in agent.log_text(), 60, what="the check fails", interval=0.3)
+            throughout(copy.exists, 10)
+        until(lambda: not copy.exists(), 120, what="the copy is removed", interval=0.3)
+        assert agent.log_text().count("stays until it can be checked") == 1
+
+
 def test_a_volume_that_is_removed_and_created_again_gets_its_standby_where_it_is_used(standbys: Standbys) -> None:  # noqa: F811
     standbys.write("db")
     standbys.current("db")
