@@ -138,6 +138,14 @@ void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrival
   });
 }
 
+void prefer_standbys(std::vector<FittingHost>& hosts, const StandbyPort& standbys,
+                     const std::vector<std::string>& volumes) {
+  const std::set<std::string> holders = standbys.hosts_with_copy(volumes);
+  std::ranges::stable_sort(hosts, {}, [&holders](const FittingHost& host) {
+    return std::pair(!host.is_preferred, !holders.contains(host.node.view.name));
+  });
+}
+
 asio::awaitable<Result<void>> MoveHosts::share_networks() const {
   const HostDaemon own = daemons_.own();
   const auto list = co_await own.find("/networks");

@@ -3,6 +3,7 @@
 
 #include "agent/runtime/host_chooser.hpp"
 #include "agent/runtime/replace/move_plan.hpp"
+#include "agent/runtime/replace/standby_port.hpp"
 #include "agent/state/host_daemon.hpp"
 
 namespace dockherd::agent {
@@ -45,5 +46,9 @@ class MoveHosts {
 /// its service, then the emptiest.
 void rank_hosts(std::vector<FittingHost>& hosts, const Herd& herd, const Arrivals& arrivals,
                 std::string_view container);
+
+/// Among equally preferred hosts, sorts those first that have a copy of all these volumes.
+void prefer_standbys(std::vector<FittingHost>& hosts, const StandbyPort& standbys,
+                     const std::vector<std::string>& volumes);
 
 }  // namespace dockherd::agent

@@ -10,8 +10,9 @@ namespace {
 
 class MovePreview {
  public:
-  MovePreview(HostDaemon own, const PlanReader& plans, const MoveHosts& hosts)
-      : own_(std::move(own)), plans_(plans), hosts_(hosts) {}
+  MovePreview(HostDaemon own, const PlanReader& plans, const MoveHosts& hosts,
+              const StandbyPort& standbys)
+      : own_(std::move(own)), plans_(plans), hosts_(hosts), standbys_(standbys) {}
 
   asio::awaitable<Result<void>> plan(MoveStatus& move, json& fits) {
     if (move.has_ended()) co_return Result<void>();  // Data that cannot move.
@@ -28,20 +29,22 @@ class MovePreview {
         with_others_.contains(move.id) ? with_others_[move.id] : move.options.to;
     auto hosts = co_await hosts_.for_group(*group, named, planned_);
     if (!hosts) co_return hosts.error();
+    for (const FittingHost& host : *hosts) {
+      if (found->runs && host.is_preferred) fits.push_back(host.node.view.name);
+    }
+    prefer_standbys(*hosts, standbys_, found->copied_volume_names());
     move.to = hosts->front().node.view.name;
     for (const MovePlan& member : *group) with_others_[member.id] = move.to;
     if (group->size() > 1) move.remark = together_with(*group, move.id);
     ++planned_[move.to];
     co_await estimate(move, *found);
-    for (const FittingHost& host : *hosts) {
-      if (found->runs && host.is_preferred) fits.push_back(host.node.view.name);
-    }
     co_return Result<void>();
   }
 
  private:
   Result<void> plan_volume(MoveStatus& move) const {
-    const std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
+    std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
+    prefer_standbys(hosts, standbys_, {move.id.substr(move.id.find(':') + 1)});
     if (hosts.empty()) return Error(errc::declined, "no other host is schedulable");
     move.state = MoveState::planned;
     move.to = hosts.front().node.view.name;
@@ -68,6 +71,7 @@ class MovePreview {
   HostDaemon own_;
   const PlanReader& plans_;
   const MoveHosts& hosts_;
+  const StandbyPort& standbys_;
   Result<std::string> containers_ = Error();
   Result<VolumeSizes> sizes_ = Error();
   Arrivals planned_;
@@ -77,11 +81,11 @@ class MovePreview {
 }  // namespace
 
 asio::awaitable<json> preview_moves(const Daemons& daemons, const PlanReader& plans,
-                                    const MoveHosts& hosts, std::vector<MoveStatus> moves,
-                                    std::int64_t enough) {
+                                    const MoveHosts& hosts, const StandbyPort& standbys,
+                                    std::vector<MoveStatus> moves, std::int64_t enough) {
   Clock& clock = daemons.api().clock;
   const TimePoint deadline = clock.now() + longest_preview * 9 / 10;
-  MovePreview preview(daemons.own(), plans, hosts);
+  MovePreview preview(daemons.own(), plans, hosts, standbys);
   json rows = json::array();
   for (MoveStatus& move : moves) {
     json fits = json::array();

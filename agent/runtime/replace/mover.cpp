@@ -114,7 +114,7 @@ json Mover::begin(std::vector<MoveStatus> requests) {
 }
 
 asio::awaitable<json> Mover::preview(std::vector<MoveStatus> requests, std::int64_t enough) const {
-  return preview_moves(daemons_, plans_, hosts_, std::move(requests), enough);
+  return preview_moves(daemons_, plans_, hosts_, standbys_, std::move(requests), enough);
 }
 
 void Mover::cancel_waiting() {
@@ -182,7 +182,7 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
       ++arrivals[other->to];
   }
   rank_hosts(*hosts, herd_, arrivals, plans->front().name);
-  prefer_standbys(*hosts, plans->front().copied_volume_names());
+  prefer_standbys(*hosts, standbys_, plans->front().copied_volume_names());
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts->size(), most_hosts_tried); ++i)
     tries_next = co_await try_host(move, *plans, (*hosts)[i].node);
@@ -361,7 +361,7 @@ asio::awaitable<Result<void>> Mover::carry_volume(std::shared_ptr<Move> move) {
   }
   const std::vector plans(1, *plan);
   std::vector<FittingHost> hosts = hosts_.for_volume(move->options.to);
-  prefer_standbys(hosts, plan->copied_volume_names());
+  prefer_standbys(hosts, standbys_, plan->copied_volume_names());
   if (hosts.empty()) co_return Error(errc::declined, "no other host is schedulable");
   bool tries_next = true;
   for (std::size_t i = 0; tries_next && i < std::min(hosts.size(), most_hosts_tried); ++i) {
@@ -382,19 +382,11 @@ asio::awaitable<Result<void>> Mover::carry_served_volume(Move& move) {
   std::vector<FittingHost> hosts = hosts_.for_volume(move.options.to);
   std::erase_if(hosts, [](const FittingHost& host) { return !host.node.runs_services; });
   if (hosts.empty()) co_return Error(errc::declined, "no other host can take them");
-  prefer_standbys(hosts, {volume});
+  prefer_standbys(hosts, standbys_, {volume});
   move.to = hosts.front().node.view.name;
   auto done = co_await standbys_.switch_over(volume, move.to, move.progress);
   if (done) note(move, {MoveEnding::finish, true, ""});
   co_return done;
-}
-
-void Mover::prefer_standbys(std::vector<FittingHost>& hosts,
-                            const std::vector<std::string>& volumes) const {
-  const std::set<std::string> standbys = standbys_.hosts_with_copy(volumes);
-  std::ranges::stable_sort(hosts, {}, [&standbys](const FittingHost& host) {
-    return std::pair(!host.is_preferred, !standbys.contains(host.node.view.name));
-  });
 }
 
 /// True when the next host is to be tried.

@@ -76,8 +76,6 @@ class Mover {
                                  engine_api::HerdNode host);
   asio::awaitable<Result<void>> carry_volume(std::shared_ptr<Move> move);
   asio::awaitable<Result<void>> carry_served_volume(Move& move);
-  void prefer_standbys(std::vector<FittingHost>& hosts,
-                       const std::vector<std::string>& volumes) const;
   asio::awaitable<bool> end_try(std::shared_ptr<Move> move, MoveRecord record, Result<void> done,
                                 bool is_refused);
   asio::awaitable<void> resume(std::shared_ptr<Move> move, MoveRecord record);
