@@ -36,19 +36,25 @@ std::vector<VolumeRow> volume_rows_in(const json& rows) {
     row.kept = find_text(each, "kept");
     row.group = strings_in(member_at(each, {"group"}));
     row.problems = strings_in(member_at(each, {"problems"}));
-    for (const json& standby : member_at(each, {"standbys"}))
+    for (const json& standby : member_at(each, {"standbys"})) {
       row.standby_hosts.push_back(find_text(standby, "host"));
+      row.awaits_first_copy |= find_text(standby, "state") == "copying";
+    }
     row.lacks_standbys =
         std::ssize(row.standby_hosts) < digits_of(text_at(each, {"labels", "dockherd.standby"}));
     const std::string backup = text_at(each, {"backup", "state"});
     row.has_failing_backup = backup == "failed" || backup == "overdue";
+    row.awaits_first_copy |=
+        row.lacks_standbys || (!backup.empty() && amount_at(each, {"backup", "last"}) == 0);
   }
   return all;
 }
 
 void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
   std::set<std::vector<std::string>> groups;
+  std::vector<std::string> uncopied;
   for (const VolumeRow& row : rows) {
+    if (row.awaits_first_copy && !row.group.empty()) uncopied.push_back(row.name);
     if (!row.kept.empty()) {
       Problem& kept = survey.add(make_problem(
           problem_kinds::volume_kept, row.name, Severity::warning,
@@ -75,7 +81,11 @@ void check_volumes(const std::vector<VolumeRow>& rows, Survey& survey) {
     problem.caused_by = outage_behind(row, survey);
     if (row.group.empty()) problem.host = row.host;
   }
-  if (!groups.empty()) survey.pass("standbys", "all standbys and backups are up to date");
+  if (groups.empty()) return;
+  survey.pass("standbys", uncopied.empty()
+                              ? "all standbys and backups are up to date"
+                              : "none is late, but a first copy or backup is still pending for " +
+                                    abridged_list(uncopied));
 }
 
 std::vector<VolumeConflict> volume_conflicts_in(const json& items) {

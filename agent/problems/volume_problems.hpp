@@ -12,6 +12,7 @@ struct VolumeRow {
   std::vector<std::string> group;  ///< The volumes that are copied or backed up with it.
   std::vector<std::string> problems, standby_hosts;
   bool lacks_standbys = false, has_failing_backup = false;
+  bool awaits_first_copy = false;  ///< Of a standby or a backup.
 };
 std::vector<VolumeRow> volume_rows_in(const json& rows);
 

@@ -83,6 +83,23 @@ TEST(VolumeProblems, a_broken_link_to_the_observer_is_no_reason_for_a_failover) 
   EXPECT_EQ(survey.find(problem_kinds::volume_at_risk, "rows"), "");
 }
 
+TEST(VolumeProblems, a_copy_that_does_not_exist_yet_is_not_up_to_date) {
+  const auto passed_with = [](const char* members) {
+    json row{{"name", "rows"}, {"group", {"rows"}}};
+    row.update(json::parse(members));
+    Survey survey;
+    check_volumes(volume_rows_in(json::array({row})), survey);
+    return survey.list().passed.at(0).text;
+  };
+  EXPECT_EQ(passed_with(R"({"standbys": [{"state": "current"}],
+                            "backup": {"state": "running", "last": 1}})"),
+            "all standbys and backups are up to date");
+  for (const char* members :
+       {R"({"standbys": [{"state": "copying"}]})", R"({"labels": {"dockherd.standby": "1"}})",
+        R"({"backup": {"state": "pending", "last": 0}})"})
+    EXPECT_THAT(passed_with(members), testing::EndsWith("is still pending for rows"));
+}
+
 TEST(VolumeProblems, a_lost_standby_host_explains_a_late_copy_but_not_a_failed_backup) {
   VolumeRow rows{"rows", "h1", "", "", {"rows", "wal"}, {"it is behind"}, {"h2"}}, wal = rows;
   wal.name = "wal";
