@@ -74,9 +74,9 @@ Result<void> check_no_volume_is_left(HerdClient& herd, const ProjectServices& se
     for (const json& task : volumes.empty() ? std::vector<json>() : each.tasks) {
       const auto host = names.find(find_text(task, "NodeID"));
       if (host != names.end() && contains(away, host->second))
-        return Error(errc::declined, "the volume " + *volumes.begin() +
-                                         " was not deleted, because " + host->second +
-                                         " does not answer: repeat this command when it is back");
+        return Error(errc::declined,
+                     "the volume " + *volumes.begin() + " was not deleted on " + host->second +
+                         ", which does not answer: repeat this command when it is back");
     }
   }
   if (away.empty()) return {};

@@ -52,7 +52,7 @@ class ProjectWatch {
     const ReleaseState expected =
         wait_.expects_rollback ? ReleaseState::rolled_back : ReleaseState::succeeded;
     if (release->state != expected)
-      return complain(outcome_of(*release, status.current), exit_code::failed);
+      return complain(outcome_of(*release, status), exit_code::failed);
     if (release + 1 == status.releases.end()) return judge_services(status.services, elapsed);
     print_progress(fmt::format("release {} has begun since", status.releases.back().number));
     return exit_code::done;
@@ -64,7 +64,9 @@ class ProjectWatch {
   }
 
  private:
-  std::string outcome_of(const model::ReleaseStatus& release, std::int64_t current) const {
+  std::string outcome_of(const model::ReleaseStatus& release,
+                         const model::ProjectStatus& status) const {
+    const std::int64_t current = status.current;
     const std::string& name = wait_.project.shown;
     if (release.state == ReleaseState::succeeded)
       return fmt::format("release {} succeeded before it could be canceled", release.number);
@@ -73,6 +75,14 @@ class ProjectWatch {
           "release {} is canceled, but there is none to go back to: use \"dockherd up\" or "
           "\"dockherd down\"",
           release.number);
+    const auto failing = std::ranges::find_if(status.services, [](const auto& service) {
+      return service.state >= ServiceState::failing;
+    });
+    if (release.state == ReleaseState::rolled_back && failing != status.services.end())
+      return fmt::format(
+          "release {} has failed and was rolled back, but {} is not running as it should: {}. See "
+          "\"dockherd doctor\"",
+          release.number, failing->key, failing->text());
     if (release.state == ReleaseState::rolled_back)
       return fmt::format(
           "release {} has failed, and {} runs as before. Changes to its data are not rolled back",

@@ -85,12 +85,23 @@ def test_ctrl_c_says_that_the_release_continues_and_how_to_cancel_it(shop: Shop)
     assert shop.shell("web", "echo $RELEASE") == "1"
 
 
+def test_a_rollback_does_not_say_that_a_project_runs_while_its_host_is_lost(shop: Shop) -> None:
+    good = {"db": service(IDLE, volumes=["rows:/rows"], deploy={"placement": {"constraints": ["node.hostname==host2"]}})}
+    broken = {**good, "web": service("exit 3")}
+    shop.up(good)
+    assert "shop runs as before" in shop.up(broken, code=1)
+    shop.swarm.hosts[1].off()
+    shop.swarm.tells("shop_db", "it waits for host2, which is lost and has its volumes")
+    said = shop.up(broken, code=1)
+    assert "runs as before" not in said and "db is not running as it should" in said and "dockherd doctor" in said
+
+
 def test_down_says_so_when_a_volume_cannot_be_deleted(shop: Shop) -> None:
     shop.up({"db": service(IDLE, volumes=["rows:/rows"], deploy={"placement": {"constraints": ["node.hostname==host2"]}})})
     shop.swarm.hosts[1].off()
     shop.swarm.tells("shop_db", "it waits for host2, which is lost and has its volumes")
     refused = shop.dockherd("down", "shop", "-v", check=False)
-    assert refused.code == 1 and "the volume shop_rows was not deleted, because host2" in refused.err
+    assert refused.code == 1 and "the volume shop_rows was not deleted on host2" in refused.err
     repeated = shop.dockherd("down", "shop", "-v", check=False)
     assert repeated.code == 1 and "no volumes were deleted on hosts that do not answer: host2" in repeated.err
     shop.swarm.herd.repair()
