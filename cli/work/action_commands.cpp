@@ -6,6 +6,7 @@
 #include "base/durations.hpp"
 #include "base/split.hpp"
 #include "cli/containers/variables.hpp"
+#include "cli/herd/interrupt.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/inspection.hpp"
 #include "cli/output/json_access.hpp"
@@ -129,6 +130,7 @@ int follow(HerdClient& herd, const json& question,
   using std::chrono::steady_clock;
   for (auto answered = steady_clock::now();; herd.pause(follow_pause)) {
     const auto answer = herd.action(question);
+    if (interrupted()) return exit_code::interrupted;
     if (answer) {
       answered = steady_clock::now();
       if (const auto code = check(*answer)) return *code;

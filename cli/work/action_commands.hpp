@@ -57,6 +57,7 @@ class ActionCommands : public HerdCommand {
 int complain_of_work(Error error);
 
 /// Asks again and again until `check` returns an exit code. Rides out a restart of the agent.
+/// Under an InterruptWatch, a signal ends it with exit_code::interrupted.
 int follow(HerdClient& herd, const json& question,
            const std::function<std::optional<int>(const json& answer)>& check);
 

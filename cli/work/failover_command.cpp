@@ -5,13 +5,17 @@
 
 #include "base/contains.hpp"
 #include "base/durations.hpp"
+#include "cli/herd/api_calls.hpp"
+#include "cli/herd/interrupt.hpp"
 #include "cli/output/complaint.hpp"
 #include "cli/output/json_access.hpp"
 #include "cli/output/listing.hpp"
 #include "cli/output/terminal.hpp"
 #include "cli/work/action_commands.hpp"
+#include "cli/work/start_watch.hpp"
 #include "cli/work/volume_operation.hpp"
 #include "cli/work/work_commands.hpp"
+#include "docker_client/docker_requests.hpp"
 
 namespace dockherd::cli {
 namespace {
@@ -47,12 +51,76 @@ void tell_failover(const json& plan) {
   for (const json& note : list_member(plan, "notes")) remark(printable(value_text(note)));
 }
 
-/// One that ran before the failover; empty when all run again.
-std::string service_without_task(const json& failover, const json& volume) {
-  for (const json& service : list_member(failover, "services")) {
-    if (!contains(list_member(volume, "services"), service)) return value_text(service);
+/// The failover's containers as they are now. `volume` is a row of list-volumes.
+std::vector<WatchedContainer> read_failed_over(HerdClient& herd, const json& failover,
+                                               const json& volume) {
+  using docker_client::url_encode;
+  std::vector<WatchedContainer> all;
+  const auto add_unknown = [&all](const std::string& name, const Error& error) {
+    // It was removed meanwhile, or the name is that of a service without replicas.
+    if (!is_not_found(error))
+      all.push_back({name, WatchedContainer::State::down, "", error.message});
+  };
+  const std::vector<std::string> services = strings_in(member(failover, "services"));
+  for (const std::string& name : services) {
+    const json filters{{"service", {name}}};
+    if (const auto tasks =
+            call_api(herd, "GET", "/tasks?filters=" + url_encode(dump_json(filters))))
+      std::ranges::move(
+          watched_tasks(name, *tasks, contains(list_member(volume, "services"), name)),
+          std::back_inserter(all));
+    else
+      add_unknown(name, tasks.error());
   }
-  return "";
+  for (const std::string& name : strings_in(member(failover, "containers"))) {
+    if (contains(services, name)) continue;
+    // With the host, because the old one may still have a container of that name.
+    const std::string path = "/containers/" + text_member(failover, "to") + "/" + name + "/json";
+    if (const auto inspection = call_api(herd, "GET", path))
+      all.push_back(watched_container(name, *inspection));
+    else
+      add_unknown(name, inspection.error());
+  }
+  return all;
+}
+
+int wait_for_takeover(HerdClient& herd, const json& failover) {
+  const std::string to = text_member(failover, "to");
+  const json question{
+      {"action", "list-volumes"}, {"name", failover.at("volumes").at(0)}, {"sizes", false}};
+  const auto began = std::chrono::steady_clock::now();
+  StartWatch watch;
+  bool has_remarked = false;
+  return follow(herd, question, [&](const json& answer) -> std::optional<int> {
+    const json& rows = list_member(answer, "volumes");
+    const json row = rows.empty() ? json() : rows.front();
+    const auto elapsed = std::chrono::steady_clock::now() - began;
+    const bool is_late = elapsed >= takeover_patience;
+    if (text_member(row, "host") != to || text_member(row, "state") != "available") {
+      if (!is_late) return std::nullopt;
+      return complain(printable(to + " has not taken over yet, and keeps trying: " +
+                                names_text(member(row, "problems"))),
+                      exit_code::failed);
+    }
+    const auto verdict = watch.update(read_failed_over(herd, failover, row), elapsed, is_late);
+    if (!verdict && !std::exchange(has_remarked, true))
+      remark("checking that its containers keep running");
+    if (!verdict || interrupted()) return std::nullopt;
+    if (verdict->has_failed)
+      return complain(printable(to + " has taken over, but " + verdict->message),
+                      exit_code::failed);
+    if (!verdict->message.empty()) remark(printable("warning: " + verdict->message));
+    print(printable(text_member(row, "name") + " is on " + to) + "\n");
+    return exit_code::done;
+  });
+}
+
+int follow_failover(HerdClient& herd, const json& failover) {
+  if (failover.contains("operation")) {
+    if (const auto done = follow_operation(herd, failover); !done)
+      return interrupted() ? exit_code::interrupted : complain_of_work(done.error());
+  }
+  return wait_for_takeover(herd, failover);
 }
 
 class FailoverCommand final : public HerdCommand {
@@ -84,42 +152,17 @@ class FailoverCommand final : public HerdCommand {
     }
     const auto answer = herd.action(request);
     if (!answer) return complain_of_work(answer.error());
+    const InterruptWatch interrupt;
     if (yes_) tell_failover(*answer);
-    if (answer->contains("operation")) {
-      if (const auto done = follow_operation(herd, *answer); !done)
-        return complain_of_work(done.error());
+    const int code = follow_failover(herd, *answer);
+    if (code == exit_code::interrupted) {
+      remark("dockherd: stopped waiting, but the failover continues: see \"dockherd volume ls\"");
+      end_by_that_signal();
     }
-    return wait_for_takeover(herd, *answer);
+    return code;
   }
 
  private:
-  static int wait_for_takeover(HerdClient& herd, const json& failover) {
-    const std::string to = text_member(failover, "to");
-    const json question{
-        {"action", "list-volumes"}, {"name", failover.at("volumes").at(0)}, {"sizes", false}};
-    const auto deadline = std::chrono::steady_clock::now() + takeover_patience;
-    return follow(herd, question, [&](const json& answer) -> std::optional<int> {
-      const json& rows = list_member(answer, "volumes");
-      const json row = rows.empty() ? json() : rows.front();
-      const bool has_taken_over =
-          text_member(row, "host") == to && text_member(row, "state") == "available";
-      const std::string service = service_without_task(failover, row);
-      if (has_taken_over && service.empty()) {
-        print(printable(text_member(row, "name") + " is on " + to) + "\n");
-        return exit_code::done;
-      }
-      if (std::chrono::steady_clock::now() < deadline) return std::nullopt;
-      if (has_taken_over)
-        return complain(
-            printable(to + " has taken over, but no task runs there yet: see docker service ps " +
-                      service),
-            exit_code::failed);
-      return complain(printable(to + " has not taken over yet, and keeps trying: " +
-                                names_text(member(row, "problems"))),
-                      exit_code::failed);
-    });
-  }
-
   std::string name_, to_;
   bool is_forced_ = false, is_dry_run_ = false, yes_ = false;
 };

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import signal
 import time
 
 import pytest
@@ -9,7 +10,7 @@ import pytest
 from herdlab import until
 from herdlab.polling import throughout
 from herdlab.recent import RecentClient
-from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+from standby_herd import OFTEN, WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
 
 PROJECT = f"""
 services:
@@ -224,3 +225,45 @@ def test_a_cluster_s_files_fail_over_and_move(standbys: Standbys) -> None:  # no
     standbys.dockherd("failover", "-y", "cluster/lab", user="bob")
     assert note("three") == ["one", "two", "three"]
     assert standbys.herd.cluster("lab", "ready")["home"] == "host1"
+
+
+@pytest.mark.long  # Unit tests have the decisions.
+@pytest.mark.parametrize("kind", ["container", "restarted container", "service"])
+def test_a_failover_fails_if_the_program_crashes_on_its_new_host(standbys: Standbys, tmp_path: pathlib.Path, kind: str) -> None:  # noqa: F811
+    script = "if [ -e /a/typo ]; then sleep 2; exit 7; fi; touch /a/rows /a/typo; trap exit TERM; sleep 3600 & wait"
+    if kind == "service":
+        (tmp_path / "compose.yaml").write_text(json.dumps({
+            "services": {"db": {"image": "busybox", "command": ["sh", "-c", script], "volumes": ["rows:/a"]}}, "volumes": {"rows": {"labels": OFTEN}}}))
+        standbys.dockherd("up", "-f", tmp_path / "compose.yaml", "-p", "shop")
+    else:
+        standbys.docker("run", "-d", "--name", "shop_db", "--restart", "no" if kind == "container" else "always", "-v", "shop_rows:/a",
+                        "busybox", "sh", "-c", script)
+        standbys.dockherd("volume", "label", "shop_rows", *(f"{key}={text}" for key, text in OFTEN.items()))
+    (host,) = standbys.current("shop_rows")
+    standbys.off(standbys.volume("shop_rows")["host"])
+    failed = standbys.command()("failover", "-y", "shop_rows", check=False, timeout=120)
+    assert (failed.code, failed.out) == (1, "")
+    assert f"{host} has taken over, but shop_db" in failed.err and ("exit (7)" in failed.err or "restarts" in failed.err)
+
+
+@pytest.mark.long  # test_release_accidents.py has Ctrl-C during a deploy.
+def test_ctrl_c_says_that_the_failover_continues(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    (host,) = standbys.current("db")
+    with standbys.command().begin("failover", "-y", "db") as failover:
+        failover.expect("nothing is lost").signal(signal.SIGINT)
+        failover.expect("but the failover continues")
+        assert failover.wait() == -signal.SIGINT
+    until(lambda: running(standbys.hosts[host]) == ["db"], 60, interval=0.3)
+
+
+@pytest.mark.long  # test_a_planned_failover_and_a_move_send_only_what_is_new has the move itself.
+def test_a_dry_run_names_the_standby_s_host_even_if_another_is_emptier(standbys: Standbys) -> None:  # noqa: F811
+    standbys.write("db")
+    (host,) = standbys.current("db")
+    for _ in range(3):
+        standbys.docker("run", "-d", "--init", "-e", f"constraint:node=={host}", "busybox", "sleep", "600")
+    for command in (("move", "db"), ("drain", "host1")):
+        assert standbys.dockherd(*command, "--dry-run").lines[1].split()[:3] == ["db", "host1", host]
+    standbys.dockherd("move", "db")
+    assert standbys.volume("db")["host"] == host
