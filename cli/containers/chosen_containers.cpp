@@ -33,6 +33,16 @@ std::vector<ChosenContainer> read_chosen(const json& answer) {
   return found;
 }
 
+std::vector<std::string> inspection_errors(const json& answer, bool are_selected) {
+  std::vector<std::string> errors;
+  for (const json& item : list_member(answer, "containers")) {
+    const std::string error = text_member(item, "error");
+    if (error.empty() || (are_selected && number_member(item, "statusCode") == 404)) continue;
+    errors.push_back(text_member(item, "id") + ": " + error);
+  }
+  return errors;
+}
+
 Result<ChosenContainers> find_chosen(HerdClient& herd, SelectionFlags selection) {
   selection.references = with_members_resolved(herd, selection.references);
   const auto request = selection_of(selection);
@@ -43,11 +53,7 @@ Result<ChosenContainers> find_chosen(HerdClient& herd, SelectionFlags selection)
   if (!answer) return answer.error();
   ChosenContainers chosen;
   chosen.found = read_chosen(*answer);
-  std::vector<std::string> reasons;
-  for (const json& item : list_member(*answer, "containers")) {
-    if (text_member(item, "error").empty()) continue;
-    reasons.push_back(text_member(item, "id") + ": " + text_member(item, "error"));
-  }
+  const std::vector<std::string> reasons = inspection_errors(*answer, selection.selects());
   if (chosen.found.empty()) {
     return Error(errc::not_found, reasons.empty() ? "no container is there" : join(reasons, "; "));
   }

@@ -28,4 +28,8 @@ Result<ChosenContainers> find_chosen(HerdClient& herd, SelectionFlags selection)
 /// The same from an answer of inspect-container. Pure.
 std::vector<ChosenContainer> read_chosen(const json& answer);
 
+/// Why some containers in that answer could not be inspected. If they were selected rather than
+/// named, one that has been removed meanwhile is no error. Pure.
+std::vector<std::string> inspection_errors(const json& answer, bool are_selected);
+
 }  // namespace dockherd::cli

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <deque>
 #include <map>
+#include <set>
 
 #include "base/event_time.hpp"
 #include "base/move_names.hpp"
@@ -72,12 +73,20 @@ std::vector<model::KeptLog> find_kept_logs(HerdClient& herd, const LogFlags& fla
   return logs;
 }
 
+/// The daemon answers 409 while it removes a container, and 404 afterwards.
+bool says_it_is_removed(const Error& error) {
+  return error.docker_status == 404 || error.docker_status == 409;
+}
+
 class LogReader {
  public:
-  LogReader(HerdClient& herd, const SelectionFlags& selection, const LogFlags& flags)
+  /// `kept_since`: the logs of tasks that were removed after this time are wanted, too.
+  LogReader(HerdClient& herd, const SelectionFlags& selection, const LogFlags& flags,
+            std::optional<std::int64_t> kept_since)
       : herd_(herd),
         selection_(selection),
         flags_(flags),
+        kept_since_(kept_since),
         order_(0, flags.follow ? std::optional(follower_patience) : std::nullopt) {}
 
   int run(const ChosenContainers& chosen, const std::vector<model::KeptLog>& kept,
@@ -128,18 +137,33 @@ class LogReader {
     names_ = NamedLines(shown_, wants_colour());
   }
 
-  void queue(const std::vector<model::KeptLog>& logs, LogQuery query) {
-    query.follow = false;
+  void queue(const std::vector<model::KeptLog>& logs, const LogQuery& query) {
     for (const model::KeptLog& log : logs) {
       const std::size_t index = shown_.size();
       if (!indices_.try_emplace(log.container, index).second) continue;
       shown_.push_back(log.name);
       queries_.push_back(query);
-      order_.reopen(index);
-      order_.begins_at(index, log.started * nanos_per_second);
-      queued_.push_back({log.container, log.name, log.host, log.has_terminal, log.task});
+      queue_kept(index, log);
     }
     names_ = NamedLines(shown_, wants_colour());
+  }
+
+  void queue_kept(std::size_t index, const model::KeptLog& log) {
+    removed_.insert(index);
+    queries_[index].follow = false;
+    order_.reopen(index);
+    order_.begins_at(index, log.started * nanos_per_second);
+    queued_.push_back({log.container, log.name, log.host, log.has_terminal, log.task});
+  }
+
+  /// For containers that were removed after they had been chosen.
+  void queue_removed(const std::set<std::size_t>& removed) {
+    if (removed.empty() || !kept_since_) return;
+    for (const model::KeptLog& log : find_kept_logs(herd_, flags_, *kept_since_)) {
+      const auto known = indices_.find(log.container);
+      if (known != indices_.end() && removed.contains(known->second))
+        queue_kept(known->second, log);
+    }
   }
 
   /// Returns whether kept logs are being read.
@@ -163,28 +187,34 @@ class LogReader {
   }
 
   void collect(LogOrder::Time now) {
+    std::set<std::size_t> newly_removed;
     for (auto& [index, stream] : streams_) {
       order_.add(index, stream.step(), now);
       if (!stream.ended()) continue;
       const std::optional<Error>& error = stream.error();
-      if (error &&
-          !(flags_.follows_new && (error->docker_status == 404 || error->docker_status == 409)))
+      if (error && says_it_is_removed(*error) && selection_.selects()) {
+        if (removed_.insert(index).second) newly_removed.insert(index);
+      } else if (error) {
         code_ = complain(shown_[index] + ": " + error->message, exit_code::failed);
+      }
       order_.end(index);
       queries_[index] = stream.rest();
     }
     std::erase_if(streams_, [](const auto& each) { return each.second.ended(); });
+    queue_removed(newly_removed);
   }
 
   HerdClient& herd_;
   const SelectionFlags& selection_;
   const LogFlags& flags_;
+  std::optional<std::int64_t> kept_since_;
   std::map<std::string, std::size_t> indices_;  // By the container's id.
   std::vector<std::string> shown_;
   std::vector<LogQuery> queries_;
   std::map<std::size_t, LogStream> streams_;
   std::deque<ChosenContainer> queued_;  // Kept logs that have yet to be read.
   std::vector<std::size_t> open_kept_;
+  std::set<std::size_t> removed_;  // Their kept logs are not looked for again.
   NamedLines names_{{}, false};
   LogOrder order_;
   int code_ = exit_code::done;
@@ -218,11 +248,12 @@ int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags&
     if (!since) return complain(since.error());
     query.since_nano = *since;
   }
-  std::vector<model::KeptLog> kept;
   auto chosen = find_chosen(herd, selection);
-  if (query.since_nano && !flags.project.empty() && flags.tail != "0" &&
-      !(chosen && flags.prefers_containers))
-    kept = find_kept_logs(herd, flags, *query.since_nano);
+  const bool adds_kept =
+      !flags.project.empty() && flags.tail != "0" && !(chosen && flags.prefers_containers);
+  const std::optional<std::int64_t> kept_since = adds_kept ? query.since_nano : std::nullopt;
+  std::vector<model::KeptLog> kept;
+  if (kept_since) kept = find_kept_logs(herd, flags, *kept_since);
   if (!chosen && !kept.empty()) chosen = ChosenContainers();
   if (!chosen) return complain(chosen.error());
   if (chosen->found.size() > most_logs) {
@@ -230,7 +261,7 @@ int show_logs(HerdClient& herd, const SelectionFlags& selection, const LogFlags&
                         std::to_string(most_logs) + " whose logs can be read at a time",
                     exit_code::failed);
   }
-  return LogReader(herd, selection, flags).run(*chosen, kept, query);
+  return LogReader(herd, selection, flags, kept_since).run(*chosen, kept, query);
 }
 
 }  // namespace dockherd::cli

@@ -111,16 +111,18 @@ def test_a_log_is_complete_while_docker_removes_an_old_container(swarm: Swarm, t
     until(lambda: "filled" in swarm.docker("service", "logs", "slow_web").out, 120, interval=0.5)
     (old,) = swarm.herd.everywhere("ps", "-q", "--filter", "name=slow_web")
     swarm.docker("service", "update", "-d", "--args", "sleep 600", "slow_web")
+    dockherd = swarm.dockherd()
     seen = set()
 
     def is_removed() -> bool:
-        log = swarm.docker("service", "logs", "slow_web", check=False)
-        seen.add((log.code, words(log.out).count("filled")))
+        for log in (swarm.docker("service", "logs", "slow_web", check=False), dockherd("logs", "--since", "1h", "slow/web", check=False)):
+            seen.add((log.code, words(log.out).count("filled")))
+        dockherd("logs", "slow/web")  # Without --since, it leaves a removed container out.
         return old not in swarm.herd.everywhere("ps", "-aq")
 
     until(is_removed, 120, backoff=0)
     assert seen == {(0, 1)}
-    swarm.dockherd()("down", "slow")
+    dockherd("down", "slow")
 
 
 def test_usage_is_recorded_for_hosts_and_services(swarm: Swarm, tmp_path: pathlib.Path) -> None:

@@ -129,4 +129,13 @@ TEST(ChosenContainers, are_named_by_their_host_where_names_are_the_same) {
   EXPECT_EQ(found[2].shown, "db");
 }
 
+TEST(ChosenContainers, may_have_been_removed_unless_they_were_named) {
+  const json answer{{"containers",
+                     {json{{"id", "a1"}, {"statusCode", 200}},
+                      json{{"id", "b2"}, {"statusCode", 404}, {"error", "removed"}},
+                      json{{"id", "c3"}, {"statusCode", 503}, {"error", "away"}}}}};
+  EXPECT_THAT(inspection_errors(answer, true), testing::ElementsAre("c3: away"));
+  EXPECT_THAT(inspection_errors(answer, false), testing::ElementsAre("b2: removed", "c3: away"));
+}
+
 }  // namespace
