@@ -38,8 +38,14 @@ def test_a_failed_release_shows_its_log_and_a_risk_is_named_first(work: WorkingH
     page.get_by_label("Project").fill("shop")
     show_plan(page, "exec sleep 600")
     page.button("Deploy").click()
-    page.get_by_role("link", name="Edit").click()
-    page.get_by_role("heading", name="Edit shop").wait_for()
+    page.get_by_role("link", name="Edit").wait_for()
+    work.hosts[0].pause()
+    try:
+        page.get_by_role("link", name="Edit").click()
+        page.get_by_role("heading", name="Edit shop").wait_for()
+        assert not page.get_by_label("Compose file").is_editable(), "the stored file will replace what is typed now"
+    finally:
+        work.hosts[0].resume()
 
     show_plan(page, "echo \"<b>no such\" \"table</b>\"; exit 3")
     page.button("Deploy").click()

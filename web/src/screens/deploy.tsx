@@ -19,15 +19,20 @@ function PlanCard({ plan }: { plan: Plan }) {
   );
 }
 
+// The form is read-only meanwhile, because the stored file would replace what was typed.
+const LOADING = "load the file";
+
 export function DeployScreen() {
   const stack = route.value.id;
   const [name, setName] = useState(typedProjectName(stack));
   const [file, setFile] = useState("");
   const [plan, setPlan] = useState<Plan | null>(null);
-  const [doing, setDoing] = useState("");
+  const [doing, setDoing] = useState(stack ? LOADING : "");
   const [error, setError] = useState<HerdError | null>(null);
   useEffect(() => {
-    if (stack && may.value.change) storedFile(stack).then(setFile, setError);
+    const loads = stack !== "" && may.value.change;
+    setDoing(loads ? LOADING : "");
+    if (loads) void storedFile(stack).then(setFile, setError).finally(() => setDoing(""));
   }, [stack]);
   if (!may.value.change) return <Screen title="Deploy"><Empty title="Your role deploys nothing">Sign in with another token.</Empty></Screen>;
 
