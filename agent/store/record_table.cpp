@@ -190,7 +190,8 @@ asio::awaitable<void> RecordTable::keep() {
 
 void RecordTable::compare_copies() {
   const std::string& self = herd_.settings.hostname;
-  for (const Record* copy : replicas_.records(2 * records_look)) {
+  // Promises must not delay this: another writer may keep retrying until it hears of the version.
+  for (const Record* copy : replicas_.versions_older_than(2 * records_look)) {
     const Record* const known = newest(copy->key);
     if (known == nullptr || copy->supersedes(*known)) {
       announce(replicas_.whole(copy->key), true);  // Its writer died before announcing the outcome.

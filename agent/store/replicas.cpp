@@ -96,7 +96,7 @@ std::shared_ptr<Replicas::Held> Replicas::hold(const std::string& key) {
   if (!held) {
     held = std::make_shared<Held>();
     held->copy.key = key;
-    held->changed = herd_.clock.now();
+    held->changed = held->version_changed = herd_.clock.now();
   }
   return held;
 }
@@ -105,6 +105,15 @@ std::vector<const Record*> Replicas::records(Duration unchanged) const {
   std::vector<const Record*> all;
   for (const auto& [key, held] : held_) {
     if (!held->copy.record.key.empty() && herd_.clock.now() - held->changed >= unchanged)
+      all.push_back(&held->copy.record);
+  }
+  return all;
+}
+
+std::vector<const Record*> Replicas::versions_older_than(Duration age) const {
+  std::vector<const Record*> all;
+  for (const auto& [key, held] : held_) {
+    if (!held->copy.record.key.empty() && herd_.clock.now() - held->version_changed >= age)
       all.push_back(&held->copy.record);
   }
   return all;
@@ -152,6 +161,7 @@ asio::awaitable<Result<json>> Replicas::vote(bool takes, Record record) {
     held->pack();
     copy.generation = disk_.generation();
     held->was_taken = true;
+    held->version_changed = herd_.clock.now();
     disk_.note_write(copy.record.hosts);
   } else {
     answer["card"] = held->unpacked().record;
@@ -176,7 +186,7 @@ void Replicas::catch_up(const Record& record) {
   copy.record.is_sure = false;  // It may be outdated by the time that it is loaded.
   held->pack();
   held->is_dropped = false;
-  held->changed = herd_.clock.now();
+  held->changed = held->version_changed = herd_.clock.now();
   ++held->changes;
   begin_write(held);
 }

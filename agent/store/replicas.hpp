@@ -26,6 +26,8 @@ class Replicas {
   /// The records that have not changed for that long, without their bodies. Valid until the next
   /// co_await.
   std::vector<const Record*> records(Duration unchanged = {}) const;
+  /// The same, but a promise does not count as a change.
+  std::vector<const Record*> versions_older_than(Duration age) const;
   /// Null if this host has no copy. Without its body, and valid until the next co_await.
   const Record* find(const std::string& key) const;
   /// The same with its body. This host must have a copy.
@@ -57,7 +59,7 @@ class Replicas {
     std::vector<Record> displaced;   // Lost a conflict, and must be saved before `copy` is.
     std::int64_t changes = 0, saved = 0, drops = 0;
     bool is_dropped = false;
-    TimePoint changed{};
+    TimePoint changed{}, version_changed{};
     bool was_taken = false;                     // Since this agent's start.
     std::string name;                           // In the local store.
     std::map<std::string, TimePoint> outdated;  // Earlier names, and when to remove each.

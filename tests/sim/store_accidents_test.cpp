@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <boost/asio/co_spawn.hpp>
+
 #include "agent/store/store.hpp"
 #include "tests/sim/register_simulation.hpp"
 #include "tests/sim/seeds.hpp"
@@ -113,6 +115,47 @@ TEST(StoreAccidents, lose_no_change_and_undo_no_removal_for_many_seeds) {
     }
     EXPECT_THAT(complaints, testing::IsEmpty()) << "seed " << seed;
   }
+}
+
+/// Returns the body that an edit at `host` has read, and declined to change.
+json declined_body(RecordHerd& herd, SimHost& host) {
+  json seen;
+  const agent::RecordEdit decline = [&seen](const json& body) -> Result<void> {
+    seen = body;
+    return Error(errc::declined, "it is not as expected");
+  };
+  bool has_ended = false;
+  asio::co_spawn(host.process().executor(), host.process().node().store().change(herd.key, decline),
+                 [&has_ended](const std::exception_ptr& failure, const Result<void>& outcome) {
+                   EXPECT_TRUE(!failure && !outcome && outcome.error().code == errc::declined);
+                   has_ended = true;
+                 });
+  EXPECT_TRUE(herd.world.time.run_until([&] { return has_ended; }, herd.world.time.now() + 1min));
+  return seen;
+}
+
+// A singleton's new task declines, and tries again, as long as the record is not the one it knows.
+TEST(UnannouncedVersion, becomes_known_while_another_writer_keeps_declining_it) {
+  RecordHerd herd(1, 3);
+  const auto known_at = [&herd](std::size_t number) {
+    return herd.host(number).process().node().store().find(herd.key)->body;
+  };
+  ASSERT_TRUE(herd.appends(herd.host(1)));
+  herd.world.time.run_for(5s);
+  for (const std::size_t other : {2u, 3u})
+    herd.world.network.cut(herd.host(other).number(), herd.host(1).number());
+  herd.simulation.begin(herd.host(1), herd.key, RecordHerd::append);
+  herd.world.time.run_for(200ms);
+  herd.host(1).end_agent(Ending::power_off);
+
+  const json unannounced = declined_body(herd, herd.host(2));
+  ASSERT_NE(known_at(2), unannounced);
+  for (int tries = 0; tries < 10; ++tries) {
+    herd.world.time.run_for(1s);
+    EXPECT_EQ(declined_body(herd, herd.host(2)), unannounced);
+  }
+  EXPECT_EQ(known_at(2), unannounced);
+  EXPECT_EQ(known_at(3), unannounced);
 }
 
 TEST(TwoHostsOfARecord, write_nothing_at_rest_and_refill_the_first_when_it_returns_empty) {
