@@ -8,7 +8,9 @@ namespace {
 
 constexpr std::size_t ids_at_once = 32;              // For more, a list of all costs less.
 constexpr std::chrono::milliseconds first_pause{2};  // Each further pause is twice as long.
-constexpr unsigned looks_at_ended = 7;
+constexpr std::chrono::milliseconds longest_pause{500};
+/// Readers wait for the first lists, which take about 0.1 s. The others take about 30 s.
+constexpr unsigned awaited_lists = 7, unawaited_lists = 60;
 
 }  // namespace
 
@@ -31,7 +33,7 @@ void ListFreshness::replaced(const std::string& id, bool still_exists) {
 void ListFreshness::ended(const std::string& id) {
   changed(id);
   Change& change = changes_[id];
-  change.looks_left = looks_at_ended;
+  change.looks_left = awaited_lists + unawaited_lists;
   change.pause = first_pause;
 }
 
@@ -42,8 +44,9 @@ void ListFreshness::started(const std::string& id) {
 
 bool ListFreshness::has(Mark mark) const {
   if (all_oldest_ != 0 && all_oldest_ <= mark) return false;
-  return std::ranges::none_of(changes_,
-                              [mark](const auto& entry) { return entry.second.oldest <= mark; });
+  return std::ranges::none_of(changes_, [mark](const auto& entry) {
+    return entry.second.oldest != 0 && entry.second.oldest <= mark;
+  });
 }
 
 std::optional<ListFreshness::Look> ListFreshness::begin(TimePoint now) {
@@ -86,9 +89,9 @@ void ListFreshness::settle(const std::string& id, TimePoint now, bool runs) {
   } else if (runs && change.due > now) {
     return;  // A list of all came before this one was due again.
   } else if (runs && change.looks_left > 1) {
-    --change.looks_left;
+    if (--change.looks_left <= unawaited_lists) change.oldest = 0;
     change.due = now + change.pause;
-    change.pause *= 2;
+    change.pause = std::min<Duration>(2 * change.pause, longest_pause);
   } else {
     changes_.erase(found);
   }

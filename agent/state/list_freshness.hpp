@@ -34,8 +34,9 @@ class ListFreshness {
   /// The container was created, removed or renamed, and we know its new state: an answer to an
   /// earlier request is wrong about it.
   void replaced(const std::string& id, bool still_exists);
-  /// The container's process has ended. The daemon may list it as running for some more
-  /// milliseconds, so it is listed again until that is over, for about 0.1 s at most.
+  /// The container's process has ended. The daemon may still list it as running, which on a busy
+  /// Docker 20.10 lasts for seconds. So it is listed again until that is over. Readers wait for
+  /// about 0.1 s at most.
   void ended(const std::string& id);
   /// The container's process runs again, so do not wait until it is listed as ended.
   void started(const std::string& id);
@@ -69,7 +70,7 @@ class ListFreshness {
 
  private:
   struct Change {
-    Mark oldest = 0;  ///< The first change that no answer covers yet.
+    Mark oldest = 0;  ///< The first change that no answer covers yet; 0: there is none.
     Mark newest = 0;
     unsigned looks_left = 0;  ///< Lists to read before "running" is believed.
     Duration pause{};         ///< Before the next of these lists.

@@ -117,6 +117,22 @@ TEST_F(ListFreshnessTest, what_has_ended_is_looked_at_until_the_daemon_agrees) {
   EXPECT_TRUE(freshness.has(freshness.mark()));
 }
 
+TEST_F(ListFreshnessTest, a_daemon_that_agrees_only_after_seconds_is_still_asked) {
+  freshness.ended("a");
+  for (const TimePoint begun = now; now - begun < 5s; now = freshness.next(now))
+    ASSERT_EQ(look({"a"}), Ids{"a"});
+  ASSERT_NE(now, TimePoint::max());
+  EXPECT_TRUE(freshness.has(freshness.mark()));
+  freshness.changed("a");
+  EXPECT_FALSE(freshness.has(freshness.mark()));
+  EXPECT_EQ(look({"a"}), Ids{"a"});
+  EXPECT_TRUE(freshness.has(freshness.mark()));
+  EXPECT_LE(freshness.next(now) - now, 500ms);
+  now = freshness.next(now);
+  EXPECT_EQ(look({}), Ids{"a"});
+  EXPECT_EQ(freshness.next(now), TimePoint::max());
+}
+
 TEST_F(ListFreshnessTest, a_daemon_that_never_agrees_is_believed_in_the_end) {
   freshness.ended("a");
   const TimePoint begun = now;
@@ -128,6 +144,11 @@ TEST_F(ListFreshnessTest, a_daemon_that_never_agrees_is_believed_in_the_end) {
   }
   EXPECT_GT(looks, 3);
   EXPECT_LT(now - begun, 1s);
+  for (; freshness.next(now) != TimePoint::max(); ++looks) {
+    ASSERT_LT(looks, 100);
+    now = freshness.next(now);
+    look({"a"});
+  }
 }
 
 TEST_F(ListFreshnessTest, what_was_started_again_may_run) {
