@@ -161,9 +161,13 @@ def test_a_log_says_that_the_part_on_a_lost_host_is_missing(tmp_path: pathlib.Pa
         swarm.runs_on("web", "host3")
         swarm.docker("service", "update", "-d", "--constraint-rm", "node.hostname==host3", "--constraint-add", "node.hostname==host1", "web")
         swarm.runs_on("web", "host1")
-        until(lambda: len(swarm.containers()) == 1, 30)
+        swarm.docker = swarm.docker_of("root", at=0)
+
+        def tasks_with_container() -> int:
+            tasks = json.loads(swarm.docker("inspect", "--type", "task", *swarm.docker("service", "ps", "-q", "web").lines).out)
+            return sum("ContainerStatus" in task["Status"] for task in tasks)
+        until(lambda: tasks_with_container() == 1, 30, what="host1 knows that the old container is gone")
         swarm.docker("service", "logs", "--since", "1h", "web")
         herd.hosts[2].off()
-        swarm.docker = swarm.docker_of("root", at=0)
         until(lambda: "incomplete log stream: host3" in swarm.docker("service", "logs", "--since", "1h", "web", check=False).err, 30)
         swarm.docker("service", "logs", "web")
