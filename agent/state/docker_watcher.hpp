@@ -45,7 +45,7 @@ class DockerWatcher {
   void removed(const std::string& id);
 
   /// Docker said that the container's process has ended. Its list may show the container as running
-  /// for some more milliseconds, so it is read again until it agrees, for about 0.1 s at most.
+  /// for a while, so it is read again until it agrees; see ListFreshness::ended.
   void stopped(const std::string& id);
 
   /// The container was just renamed here. The herd knows it before this returns.

@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t ids_at_once = 32;              // For more, a list of all costs less.
 constexpr std::chrono::milliseconds first_pause{2};  // Each further pause is twice as long.
 constexpr std::chrono::milliseconds longest_pause{500};
-/// Readers wait for the first lists, which take about 0.1 s. The others take about 30 s.
+/// After a container has ended, readers wait for about 0.1 s. The asking goes on for 30 s more.
 constexpr unsigned awaited_lists = 7, unawaited_lists = 60;
 
 }  // namespace

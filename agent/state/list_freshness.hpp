@@ -70,7 +70,7 @@ class ListFreshness {
 
  private:
   struct Change {
-    Mark oldest = 0;  ///< The first change that no answer covers yet; 0: there is none.
+    Mark oldest = 0;  ///< The first change that no answer covers yet; 0: readers need not wait.
     Mark newest = 0;
     unsigned looks_left = 0;  ///< Lists to read before "running" is believed.
     Duration pause{};         ///< Before the next of these lists.

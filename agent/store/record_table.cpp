@@ -193,11 +193,12 @@ void RecordTable::compare_copies() {
   // Promises must not delay this: another writer may keep retrying until it hears of the version.
   for (const Record* copy : replicas_.versions_older_than(2 * records_look)) {
     const Record* const known = newest(copy->key);
-    if (known == nullptr || copy->supersedes(*known)) {
+    if (known == nullptr || copy->supersedes(*known))
       announce(replicas_.whole(copy->key), true);  // Its writer died before announcing the outcome.
-    } else if (known->is_void) {
-      replicas_.drop(*known);
-    }
+  }
+  for (const Record* copy : replicas_.records(2 * records_look)) {
+    const Record* const known = newest(copy->key);
+    if (known != nullptr && known->is_void) replicas_.drop(*known);
   }
   for (const Record* copy : replicas_.records(stray_copy_lifetime)) {
     const Record* const known = newest(copy->key);

@@ -26,7 +26,7 @@ class Replicas {
   /// The records that have not changed for that long, without their bodies. Valid until the next
   /// co_await.
   std::vector<const Record*> records(Duration unchanged = {}) const;
-  /// The same, but a promise does not count as a change.
+  /// Like records(), but only a new version counts as a change, and a promise does not.
   std::vector<const Record*> versions_older_than(Duration age) const;
   /// Null if this host has no copy. Without its body, and valid until the next co_await.
   const Record* find(const std::string& key) const;
