@@ -155,6 +155,42 @@ TEST(Standby, fails_back_by_itself_when_the_new_host_is_lost_during_a_handover) 
   EXPECT_TRUE(simulation.writers().contains(old.hostname()));
 }
 
+// A volume without a standby has a group only while it moves. If that group is dropped too early,
+// the herd keeps using the empty volume on the old host.
+TEST(Standby, a_moved_volume_keeps_its_group_until_its_new_home_is_announced) {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    StandbySimulation simulation(seed, true, 1);
+    const Duration delay = simulation.world.random.between(0ms, 1'000ms);
+    WiredHerd& world = simulation.world;
+    SimHost& old = world.host(simulation.primary);
+    const auto switch_off = [&](const char* interval) {
+      const json labels{{"dockherd.standby", "0"},
+                        {"dockherd.failover", "manual"},
+                        {"dockherd.standby.interval", interval}};
+      world.send(old, {{"action", "label-volume"}, {"name", "rows"}, {"labels", labels}});
+    };
+    world.send(old, {{"action", "failover"}, {"name", "db"}});
+    const auto is_handed_over = [&] { return simulation.primary != old.hostname(); };
+    ASSERT_TRUE(world.time.run_until(is_handed_over, world.time.now() + 30s));
+    bool is_announced = false;
+    world.on_replica = [&](const SimHost&, const json& replica) {
+      const json& group = member_at(replica, {"card", "body"});
+      is_announced |= find_text(group, "primary") != old.hostname() &&
+                      member_at(group, {"needs_home"}) == false &&
+                      member_at(group, {"volumes"}).contains("rows");
+    };
+    switch_off("5s");
+    world.time.run_for(delay);
+    switch_off("6s");  // Each change makes the new host look at its groups again.
+    simulation.run_for(30s);
+    world.on_replica = nullptr;
+    EXPECT_TRUE(is_announced) << "seed " << seed;
+    switch_off("5s");  // The changes during the handover may not have taken effect.
+    simulation.run_for(30s);
+    EXPECT_FALSE(simulation.row().contains("group")) << simulation.row();
+  }
+}
+
 TEST(StandbyChecker, finds_two_writers_where_an_agent_stays_dead) {
   StandbySimulation simulation(1, true, 1);
   simulation.world.host(simulation.writers().begin()->first).end_agent(Ending::killed);

@@ -106,7 +106,11 @@ asio::awaitable<Result<void>> GroupFinder::look_at_volume(std::string name,
   const auto policy = placement::read_volume_policy(labels);
   if (policy) volume.policy = std::move(labels);
   if (!policy) seen.complaints[name] = "the volume " + name + ": " + policy.error().message;
+  // A volume without a standby must keep its group until its new home has been announced.
+  // Otherwise the herd would keep using the old host, which no longer has the data.
+  const bool is_arriving = is_own && group->needs_home && !guard_.has_lost_volumes(*group);
   const bool is_wanted = pinned_->contains(name) || (is_own && group->is_restoring) ||
+                         is_arriving ||
                          placement::read_volume_policy(volume.policy)->asks_for_anything();
   std::string why_not;
   if (group != nullptr && !is_own) why_not = "the herd keeps the one on " + group->primary;
