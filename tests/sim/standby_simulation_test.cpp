@@ -155,8 +155,8 @@ TEST(Standby, fails_back_by_itself_when_the_new_host_is_lost_during_a_handover) 
   EXPECT_TRUE(simulation.writers().contains(old.hostname()));
 }
 
-// A volume without a standby has a group only while it moves. If that group is dropped too early,
-// the herd keeps using the empty volume on the old host.
+// The new host drops the group of a volume that needs neither a standby nor backups. If it does so
+// too early, the herd keeps using the old host. The race is rare: seed 10 shows it.
 TEST(Standby, a_moved_volume_keeps_its_group_until_its_new_home_is_announced) {
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     StandbySimulation simulation(seed, true, 1);
