@@ -131,16 +131,25 @@ asio::awaitable<Result<json>> VolumeService::label(json fields, trust::Principal
     if (!value.is_null()) all[key] = labels[key] = text;
   }
   // The record follows the last change a moment later, so the row may have what was taken back.
-  if (group != nullptr) {
-    all = labels;
-    all.insert(group->volumes.at(volume).given.begin(), group->volumes.at(volume).given.end());
-  }
-  if (auto policy = placement::read_volume_policy(all); !policy) co_return policy.error();
+  const placement::VolumeLabels given = group != nullptr ? group->volumes.at(volume).given : all;
+  const auto check = [&](placement::VolumeLabels set) -> Result<void> {
+    all = std::move(set);
+    all.insert(given.begin(), given.end());
+    if (auto policy = placement::read_volume_policy(all); !policy) return policy.error();
+    return {};
+  };
+  if (auto valid = check(labels); !valid) co_return valid.error();
   const std::string key = volume_labels_prefix + volume;
   if (auto may = may_create_record(herd_, store_, key); !may) co_return may.error();
-  const RecordEdit edit = [&labels](json& body) {
-    body = labels.empty() ? json() : json{{"labels", labels}};
-    return Result<void>();
+  const RecordEdit edit = [&](json& body) {
+    // Another command may have set other labels since they were read.
+    auto now = labels_in(member_at(body, {"labels"}));
+    for (const auto& [label, value] : changes.items()) {
+      if (value.is_null()) now.erase(label);
+      if (!value.is_null()) now[label] = labels.at(label);
+    }
+    body = now.empty() ? json() : json{{"labels", now}};
+    return check(std::move(now));
   };
   if (auto done = co_await change_or_create(herd_, store_, key, edit); !done)
     co_return done.error();

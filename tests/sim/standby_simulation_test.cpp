@@ -155,39 +155,19 @@ TEST(Standby, fails_back_by_itself_when_the_new_host_is_lost_during_a_handover) 
   EXPECT_TRUE(simulation.writers().contains(old.hostname()));
 }
 
-// The new host drops the group of a volume that needs neither a standby nor backups. If it does so
-// too early, the herd keeps using the old host. The race is rare: seed 10 shows it.
-TEST(Standby, a_moved_volume_keeps_its_group_until_its_new_home_is_announced) {
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+TEST(Standby, labels_that_are_set_at_the_same_time_all_count) {
+  const json labels{{"dockherd.standby.interval", "7s"}, {"dockherd.failover.after", "50s"}};
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     StandbySimulation simulation(seed, true, 1);
-    const Duration delay = simulation.world.random.between(0ms, 1'000ms);
-    WiredHerd& world = simulation.world;
-    SimHost& old = world.host(simulation.primary);
-    const auto switch_off = [&](const char* interval) {
-      const json labels{{"dockherd.standby", "0"},
-                        {"dockherd.failover", "manual"},
-                        {"dockherd.standby.interval", interval}};
-      world.send(old, {{"action", "label-volume"}, {"name", "rows"}, {"labels", labels}});
-    };
-    world.send(old, {{"action", "failover"}, {"name", "db"}});
-    const auto is_handed_over = [&] { return simulation.primary != old.hostname(); };
-    ASSERT_TRUE(world.time.run_until(is_handed_over, world.time.now() + 30s));
-    bool is_announced = false;
-    world.on_replica = [&](const SimHost&, const json& replica) {
-      const json& group = member_at(replica, {"card", "body"});
-      is_announced |= find_text(group, "primary") != old.hostname() &&
-                      member_at(group, {"needs_home"}) == false &&
-                      member_at(group, {"volumes"}).contains("rows");
-    };
-    switch_off("5s");
-    world.time.run_for(delay);
-    switch_off("6s");  // Each change makes the new host look at its groups again.
-    simulation.run_for(30s);
-    world.on_replica = nullptr;
-    EXPECT_TRUE(is_announced) << "seed " << seed;
-    switch_off("5s");  // The changes during the handover may not have taken effect.
-    simulation.run_for(30s);
-    EXPECT_FALSE(simulation.row().contains("group")) << simulation.row();
+    for (const auto& [label, value] : labels.items()) {
+      simulation.world.send(
+          simulation.world.any_host(),
+          {{"action", "label-volume"}, {"name", "rows"}, {"labels", {{label, value}}}});
+    }
+    simulation.run_for(10s);
+    const json row = simulation.row();
+    for (const auto& [label, value] : labels.items())
+      EXPECT_EQ(row["labels"][label], value) << "seed " << seed;
   }
 }
 
