@@ -48,7 +48,7 @@ TimePoint change_deadline(const ApiContext& context) {
 
 asio::awaitable<HostAnswer> create_on_all_hosts(ApiContext& context, MakeOrder order) {
   if (order.hosts.empty())
-    co_return HostAnswer{"", 503, docker_message("no daemon of the herd answers")};
+    co_return HostAnswer{"", 503, docker_message(std::string(no_schedulable_host))};
   const auto is_fine = [&order](const HostAnswer& answer) {
     return made(answer) || (order.conflict_means_there && answer.status == 409);
   };
