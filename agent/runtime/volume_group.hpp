@@ -132,6 +132,9 @@ struct VolumeGroup {
   std::string copy_volume() const { return "dockherd-storage-standby-" + id; }
   /// Whether containers may mount its volumes on the primary only.
   bool is_guarded() const;
+  /// Whether the primary has work left from a failover. Only this record says so, and therefore
+  /// no volume may leave the group until that work is done.
+  bool is_being_taken_over() const { return is_promoting || needs_home || !to_start.empty(); }
   /// Whether the stamps beside the primary's volumes cover all rounds of this epoch.
   bool is_stamped() const { return stamped_renewals == renewals; }
 

@@ -58,6 +58,8 @@ class SimCaller final : public engine_api::NodeCaller {
     if (request.method == "DELETE") return {volumes.erase(name) > 0 ? 204 : 404, ""};
     if (request.method == "POST") {
       json volume = json::parse(request.body);
+      if (world_.refused_volumes.contains(volume.at("Name")))
+        return {500, R"({"message": "no space left on device"})"};
       volume.emplace("Driver", "local");
       if (const auto entry = entry_in(agent::stored_replicas, volume))
         host.state.on_write(entry->name, entry->text);

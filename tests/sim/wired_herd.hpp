@@ -23,6 +23,8 @@ struct WiredHerd {
   /// Sees each replica of a record that is stored, in a database or a label.
   std::function<void(const SimHost&, const json& replica)> on_replica;
   std::function<void(const SimHost&, const std::string& volume)> on_volume_removed;
+  /// Daemons fail to create the volumes that have these names.
+  std::set<std::string> refused_volumes;
   /// Is given the ports of each agent of hosts that are added from now on.
   std::function<void(SimHost&, agent::NodePorts&)> change_ports;
   std::deque<KeptLinks> links;  ///< In the order of the hosts.

@@ -76,9 +76,10 @@ std::vector<GroupVersion> GroupFinder::own_groups() const {
   for (const auto& [key, group] : book_.all()) {
     if (group->primary == herd_.settings.hostname) own.push_back(group);
   }
-  // When two are joined, the one that has copies stays.
-  std::ranges::stable_sort(own, {},
-                           [](const GroupVersion& each) { return each->standbys.empty(); });
+  // When two are joined, the first stays: the one with work left, or else the one that has copies.
+  std::ranges::stable_sort(own, {}, [](const GroupVersion& each) {
+    return std::pair(!each->is_being_taken_over(), each->standbys.empty());
+  });
   return own;
 }
 
@@ -106,11 +107,7 @@ asio::awaitable<Result<void>> GroupFinder::look_at_volume(std::string name,
   const auto policy = placement::read_volume_policy(labels);
   if (policy) volume.policy = std::move(labels);
   if (!policy) seen.complaints[name] = "the volume " + name + ": " + policy.error().message;
-  // A volume without a standby must keep its group until its new home has been announced.
-  // Otherwise the herd would keep using the old host, which no longer has the data.
-  const bool is_arriving = is_own && group->needs_home && !guard_.has_lost_volumes(*group);
   const bool is_wanted = pinned_->contains(name) || (is_own && group->is_restoring) ||
-                         is_arriving ||
                          placement::read_volume_policy(volume.policy)->asks_for_anything();
   std::string why_not;
   if (group != nullptr && !is_own) why_not = "the herd keeps the one on " + group->primary;
@@ -175,6 +172,21 @@ asio::awaitable<Result<void>> GroupFinder::look(Seen& seen) {
     std::erase_if(volumes,
                   [&seen](const std::string& each) { return !seen.volumes.contains(each); });
   co_return Result<void>();
+}
+
+/// `groups` are those of own_groups(). Returns the volumes of those that are being taken over.
+std::vector<VolumeNames> GroupFinder::staying_volumes(const std::vector<GroupVersion>& groups,
+                                                      const Seen& seen) const {
+  std::vector<VolumeNames> staying;
+  for (const GroupVersion& group : groups) {
+    if (!group->is_being_taken_over()) break;
+    VolumeNames& volumes = staying.emplace_back();
+    // No container starts while a volume is missing, so the user must be able to give the group up.
+    if (group->needs_home || !guard_.has_missing_volumes(*group)) volumes = volume_names(*group);
+    std::erase_if(volumes,
+                  [&seen](const std::string& each) { return !seen.volumes.contains(each); });
+  }
+  return staying;
 }
 
 void GroupFinder::describe(VolumeGroup& group, const VolumeNames& volumes, const Seen& seen) const {
@@ -253,7 +265,7 @@ asio::awaitable<Result<void>> GroupFinder::survey() {
   if (done && before != volumes_of_each(own_groups()))
     done = Error(errc::busy, "the records have changed meanwhile");
   std::vector<VolumeNames> groups;
-  if (done) groups = regroup(before, seen.mounted, seen.wanted);
+  if (done) groups = regroup_keeping(staying_volumes(own, seen), before, seen.mounted, seen.wanted);
   VolumeNames grouped;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const VolumeNames& volumes = groups[i];

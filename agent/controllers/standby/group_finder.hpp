@@ -42,6 +42,8 @@ class GroupFinder {
   asio::awaitable<Result<void>> look_at_volume(std::string name, std::vector<std::string> users,
                                                Seen& seen);
   asio::awaitable<Result<void>> look_at_users(Seen& seen);
+  std::vector<VolumeNames> staying_volumes(const std::vector<GroupVersion>& groups,
+                                           const Seen& seen) const;
   void describe(VolumeGroup& group, const VolumeNames& volumes, const Seen& seen) const;
   bool may_have_lost_its_records() const;
   asio::awaitable<Result<void>> create(VolumeNames volumes, const Seen& seen);

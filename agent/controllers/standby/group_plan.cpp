@@ -61,6 +61,24 @@ std::vector<VolumeNames> regroup(const std::vector<VolumeNames>& before,
   return groups;
 }
 
+std::vector<VolumeNames> regroup_keeping(const std::vector<VolumeNames>& staying,
+                                         const std::vector<VolumeNames>& before,
+                                         std::vector<VolumeNames> mounted, VolumeNames wanted) {
+  for (const VolumeNames& volumes : staying) {
+    mounted.push_back(volumes);
+    wanted.insert(volumes.begin(), volumes.end());
+  }
+  std::vector<VolumeNames> groups = regroup(before, mounted, wanted);
+  // If two such groups were joined, the first has taken the volumes of the second.
+  for (std::size_t i = 0; i < staying.size(); ++i) {
+    for (const std::string& volume : staying[i]) {
+      for (std::size_t earlier = 0; earlier < i; ++earlier) groups[earlier].erase(volume);
+      groups[i].insert(volume);
+    }
+  }
+  return groups;
+}
+
 std::optional<placement::VolumeLabels> labels_of_mount(const json& inspection,
                                                        const std::string& volume) {
   for (const json& mount : member_at(inspection, {"HostConfig", "Mounts"})) {

@@ -19,6 +19,12 @@ std::vector<VolumeNames> regroup(const std::vector<VolumeNames>& before,
                                  const std::vector<VolumeNames>& mounted,
                                  const VolumeNames& wanted);
 
+/// Like regroup(), but the first groups keep the volumes in `staying`, whatever the containers and
+/// labels say. They can still gain others. `staying[i]` is a part of `before[i]`.
+std::vector<VolumeNames> regroup_keeping(const std::vector<VolumeNames>& staying,
+                                         const std::vector<VolumeNames>& before,
+                                         std::vector<VolumeNames> mounted, VolumeNames wanted);
+
 /// The policy labels that a container's mount gives a volume. Docker cannot change a volume's
 /// labels, so these count in their place. Nothing when the mount does not speak of them; one that
 /// `dockherd up` has written always does.

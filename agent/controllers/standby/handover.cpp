@@ -112,8 +112,11 @@ asio::awaitable<Result<bool>> Handover::begin_move(const MoveRecord& record) {
         return Error(errc::declined,
                      record.to + " has not yet set aside its data from before a failover");
       // Those that stay get a record of their own.
-      std::erase_if(next.volumes,
-                    [&](const auto& each) { return !contains(record.volumes, each.first); });
+      const auto stays = [&](const auto& each) { return !contains(record.volumes, each.first); };
+      if (next.is_being_taken_over() && std::ranges::any_of(next.volumes, stays))
+        return Error(errc::declined, "the volume " + next.names() + " is still failing over to " +
+                                         next.primary + ": see dockherd volume ls");
+      std::erase_if(next.volumes, stays);
       next.moving_to = record.to;
       next.move = id_of_move(record);
       return {};
@@ -213,6 +216,7 @@ asio::awaitable<Result<void>> Handover::wait_for_takeover(GroupVersion group) {
   TimePoint last_seen = herd_.clock.now();
   for (const TimePoint deadline = last_seen + longest_takeover;;) {
     const GroupVersion now = book_.find(group->key());
+    // The new primary drops the record of a volume without a standby when it has taken over.
     if (now == nullptr || now->epoch != group->epoch ||
         (!now->is_promoting && !now->needs_home && !now->former_on(herd_.settings.hostname)))
       co_return Result<void>();

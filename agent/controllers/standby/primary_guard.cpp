@@ -386,6 +386,15 @@ bool PrimaryGuard::has_lost_volumes(const VolumeGroup& group) const {
   return find(group) != nullptr && (!find(group)->lost.empty() || !find(group)->newer_on.empty());
 }
 
+bool PrimaryGuard::has_missing_volumes(const VolumeGroup& group) const {
+  return find(group) != nullptr && !find(group)->lost.empty();
+}
+
+bool PrimaryGuard::may_announce(const KnownGroup& group) const {
+  if (!has_lost_volumes(group)) return is_ready(group);
+  return may_describe(group) && !find(group)->lease.has_ended(herd_.clock.now());
+}
+
 std::string PrimaryGuard::why_not_ready(const KnownGroup& group) const {
   const Guarded* const known = find(group);
   if (known == nullptr || group.primary != herd_.settings.hostname)

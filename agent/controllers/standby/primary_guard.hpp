@@ -50,6 +50,11 @@ class PrimaryGuard {
   bool is_ready(const KnownGroup& group) const { return why_not_ready(group).empty(); }
   std::string why_not_ready(const KnownGroup& group) const;
   bool has_lost_volumes(const VolumeGroup& group) const;
+  /// The same, without volumes that are only older than a standby.
+  bool has_missing_volumes(const VolumeGroup& group) const;
+  /// Whether other hosts may be told that the volumes are here. One lost volume does not prevent
+  /// that, as the others are intact.
+  bool may_announce(const KnownGroup& group) const;
   /// Whether it has stopped the container, and will start it again.
   bool has_stopped(const std::string& container) const;
 

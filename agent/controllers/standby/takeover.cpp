@@ -16,6 +16,14 @@ namespace {
 
 constexpr std::chrono::milliseconds takeover_look{100};
 
+std::string takeover_key(const VolumeGroup& group) {
+  return "takeover/" + group.id;
+}
+
+std::string home_key(const VolumeGroup& group) {
+  return "home/" + group.id;
+}
+
 }  // namespace
 
 Takeover::Takeover(Herd& herd, Store& store, VolumeBook& book, const Daemons& daemons,
@@ -35,18 +43,21 @@ Takeover::Takeover(Herd& herd, Store& store, VolumeBook& book, const Daemons& da
 }
 
 std::string Takeover::problem(const VolumeGroup& group) const {
-  const auto found = problems_.find(group.id);
-  return found == problems_.end() ? "" : found->second;
+  for (const std::string& key : {takeover_key(group), home_key(group)}) {
+    const auto found = problems_.find(key);
+    if (found != problems_.end() && !found->second.empty()) return found->second;
+  }
+  return "";
 }
 
 std::optional<Duration> Takeover::reconcile() {
   std::optional<Duration> again;
   for (const auto& [key, group] : book_.all()) {
-    const bool has_work = group->is_promoting || group->needs_home || !group->to_start.empty();
-    if (group->primary != herd_.settings.hostname || !has_work) {
-      problems_.erase(group->id);
-      continue;
-    }
+    const std::string takeover = takeover_key(*group), home = home_key(*group);
+    const bool is_own = group->primary == herd_.settings.hostname;
+    if (!is_own || (!group->is_promoting && group->to_start.empty())) problems_.erase(takeover);
+    if (!is_own || !group->needs_home) problems_.erase(home);
+    if (!is_own || !group->is_being_taken_over()) continue;
     again = takeover_look;
     if (!herd_.own_status().daemon_up || herd_.stopping || !guard_.is_confirmed(*group)) continue;
     // A host that is there stops its containers first.
@@ -54,25 +65,24 @@ std::optional<Duration> Takeover::reconcile() {
       return !each.has_stopped && working_host(daemons_, each.host);
     });
     if (group->is_promoting && writer != group->former.end()) {
-      problems_[group->id] = "it waits for " + writer->host + " to stop its containers";
+      problems_[takeover] = "it waits for " + writer->host + " to stop its containers";
     } else if (group->is_promoting) {
-      loop_.begin("takeover/" + group->id, noting(group->id, promote(group)));
-    } else if (guard_.is_ready(*group)) {
-      if (!group->to_start.empty())
-        loop_.begin("takeover/" + group->id, noting(group->id, start_containers(group)),
-                    std::chrono::seconds(1));
-      if (group->needs_home)
-        loop_.begin("home/" + group->id, announce(group), std::chrono::seconds(1));
+      loop_.begin(takeover, noting(takeover, promote(group)));
+    } else {
+      if (!group->to_start.empty() && guard_.is_ready(*group))
+        loop_.begin(takeover, noting(takeover, start_containers(group)), std::chrono::seconds(1));
+      if (group->needs_home && guard_.may_announce(*group))
+        loop_.begin(home, noting(home, announce(group)), std::chrono::seconds(1));
     }
   }
   return again;
 }
 
-asio::awaitable<Result<void>> Takeover::noting(std::string group_id,
+asio::awaitable<Result<void>> Takeover::noting(std::string key,
                                                asio::awaitable<Result<void>> step) {
   const Result<void> done = co_await std::move(step);
   const std::string problem = done ? "" : done.error().message;
-  if (std::exchange(problems_[group_id], problem) != problem && !done)
+  if (std::exchange(problems_[key], problem) != problem && !done)
     herd_.log->warn("a failover is stuck error={}", loggable(problem, 512));
   co_return done;
 }
@@ -137,7 +147,7 @@ asio::awaitable<Result<std::string>> Takeover::create(GroupVersion group,
 /// One that cannot be created is tried again, and does not keep the others from starting.
 asio::awaitable<Result<void>> Takeover::start_containers(GroupVersion group) {
   Result<void> outcome;
-  std::set<std::string> started;
+  std::set<std::string> finished;
   for (const GroupContainer& container : group->to_start) {
     const auto id = co_await create(group, container);
     Result<void> done;
@@ -145,15 +155,17 @@ asio::awaitable<Result<void>> Takeover::start_containers(GroupVersion group) {
     const auto volumes = volume_names(*group);
     if (const auto obstacle = book_.obstacle_to(std::vector(volumes.begin(), volumes.end())))
       done = Error(errc::declined, obstacle->why);
+    // Without a standby or a backup, the record is kept only until the containers exist.
+    const bool is_last_try = done && !group->wanted.asks_for_anything();
     if (done && container.runs) done = co_await containers_.act_on(*id, ContainerOperation::start);
-    if (done) started.insert(container.name);
+    if (done || is_last_try) finished.insert(container.name);
     if (!done) outcome = Error(errc::declined, container.name + ": " + done.error().message);
   }
-  const VolumeBook::Edit edit = [&started](VolumeGroup& next) {
-    std::erase_if(next.to_start, [&](const auto& each) { return started.contains(each.name); });
+  const VolumeBook::Edit edit = [&finished](VolumeGroup& next) {
+    std::erase_if(next.to_start, [&](const auto& each) { return finished.contains(each.name); });
     return Result<void>();
   };
-  if (!started.empty()) {
+  if (!finished.empty()) {
     if (auto done = co_await book_.change(group, edit); !done) co_return done;
   }
   co_return outcome;

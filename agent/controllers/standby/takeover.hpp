@@ -21,7 +21,7 @@ class Takeover {
 
  private:
   std::optional<Duration> reconcile();
-  asio::awaitable<Result<void>> noting(std::string group_id, asio::awaitable<Result<void>> step);
+  asio::awaitable<Result<void>> noting(std::string key, asio::awaitable<Result<void>> step);
   asio::awaitable<Result<void>> promote(GroupVersion group);
   asio::awaitable<Result<void>> start_containers(GroupVersion group);
   asio::awaitable<Result<std::string>> create(GroupVersion group, GroupContainer container);
@@ -37,7 +37,7 @@ class Takeover {
   const PrimaryGuard& guard_;
   CopyHolder& copies_;
   ControlLoop& loop_;
-  std::map<std::string, std::string> problems_;  // By the group's id.
+  std::map<std::string, std::string> problems_;  // By the key of the operation.
 };
 
 }  // namespace dockherd::agent

@@ -26,6 +26,20 @@ TEST(GroupPlan, groups_are_joined_and_split) {
   EXPECT_EQ(regroup(Groups(1, {"a", "b"}), {{"a"}, {"b"}}, {"a", "b"}), (Groups{{"a"}, {"b"}}));
 }
 
+TEST(GroupPlan, volumes_that_must_stay_are_not_dropped_joined_or_split) {
+  const Groups together(1, {"a", "b"}), apart{{"a"}, {"b"}};
+  EXPECT_EQ(regroup_keeping(together, together, together, {}), together);
+  EXPECT_EQ(regroup_keeping(apart, apart, together, {"a", "b"}), apart);
+  EXPECT_EQ(regroup_keeping(together, together, apart, {"a", "b"}), together);
+}
+
+TEST(GroupPlan, a_group_whose_volumes_must_stay_gains_those_of_its_containers) {
+  const Groups staying(1, {"a", "b"}), mounted{{"a"}, {"b", "c"}};
+  EXPECT_EQ(regroup_keeping(staying, staying, mounted, {"a"}), Groups(1, {"a", "b", "c"}));
+  EXPECT_EQ(regroup_keeping(staying, {{"a", "b"}, {"c"}}, mounted, {"c"}),
+            (Groups{{"a", "b", "c"}, {}}));
+}
+
 TEST(GroupPlan, a_project_that_drops_the_labels_overrules_those_of_the_volume) {
   const json inspection = json::parse(R"({"HostConfig": {"Mounts": [
     {"Source": "given", "VolumeOptions": {"Labels": {"dockherd.standby": "2", "other": "x"}}},
