@@ -58,7 +58,8 @@ asio::awaitable<Result<void>> OwnContainers::act_on(std::string id,
   const TimePoint deadline = herd_.clock.now() + herd_.settings.longest_act + extra_time(action);
   const ActionReply reply = co_await executor_.act(std::move(action), deadline);
   if (reply.status < 400) co_return Result<void>();
-  co_return Error(errc::docker_refused, error_in(reply.body));
+  if (reply.status == 502) co_return Error(errc::daemon_lost, error_in(reply.body));
+  co_return Error(reply.status == 504 ? errc::timeout : errc::docker_refused, error_in(reply.body));
 }
 
 }  // namespace dockherd::agent

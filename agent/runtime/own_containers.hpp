@@ -29,7 +29,9 @@ class OwnContainers {
 
   HostDaemon daemon() const { return daemons_.own(); }
   asio::awaitable<Result<std::vector<OwnContainer>>> list() const;
-  /// As the action does it, so a start claims the container's fixed addresses.
+  /// As the action does it, so a start claims the container's fixed addresses. Fails with
+  /// errc::daemon_lost if the daemon cannot be reached or breaks the connection, and with
+  /// errc::timeout if it does not answer in time.
   asio::awaitable<Result<void>> act_on(std::string id, ContainerOperation operation) const;
 
  private:

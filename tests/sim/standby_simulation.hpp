@@ -97,6 +97,20 @@ class StandbySimulation {
     }
   }
 
+  /// The next start of a container fails with `code`, and never reaches the host's daemon. The
+  /// result becomes true then.
+  static std::shared_ptr<const bool> lose_next_start(SimHost& host, errc code) {
+    const auto was_lost = std::make_shared<bool>(false);
+    host.process().docker().intercept = [was_lost,
+                                         code](const docker_client::DockerRequest& request)
+        -> std::optional<Result<docker_client::DockerResponse>> {
+      if (!request.target.ends_with("/start") || std::exchange(*was_lost, true))
+        return std::nullopt;
+      return Error(code, "no answer");
+    };
+    return was_lost;
+  }
+
   void heal() {
     for (const auto& [host, id] : std::exchange(to_restart_, {})) {
       if (world.host(host).daemon().start(id, {})) started_by_docker_[id] = world.time.now();
@@ -123,10 +137,10 @@ class StandbySimulation {
     run_for(120s);
   }
 
-  json row() {
+  json row(const std::string& volume = "rows") {
     return world.ask(
         *world.hosts.front(),
-        {{"action", "list-volumes"}, {"name", "rows"}, {"sizes", false}})["volumes"][0];
+        {{"action", "list-volumes"}, {"name", volume}, {"sizes", false}})["volumes"][0];
   }
 
   /// When all is healed, one container runs, and the standbys follow it.

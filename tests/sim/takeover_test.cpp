@@ -43,6 +43,14 @@ class Takeover : public testing::Test, protected StandbySimulation {
     ASSERT_EQ(answer.status, 201) << answer.body;
   }
 
+  /// The volume `wal`, in a group of its own that has a standby.
+  void add_second_volume(SimHost& host) {
+    world.volumes[host.hostname()]["wal"] = {
+        {"Name", "wal"}, {"Driver", "local"}, {"Labels", {{"dockherd.standby", "1"}}}};
+    create(host, "writer", {"wal"});
+    run_for(30s);
+  }
+
   const std::string home_record_ = std::string(home_record_prefix) + "rows";
 };
 
@@ -62,10 +70,7 @@ TEST_F(Takeover, the_new_home_is_announced_although_the_standby_was_switched_off
 TEST_F(Takeover, the_new_home_is_announced_although_the_volume_joins_another_group) {
   world.refused_volumes = {home_record_};
   SimHost& next = hand_over();
-  world.volumes[next.hostname()]["wal"] = {
-      {"Name", "wal"}, {"Driver", "local"}, {"Labels", {{"dockherd.standby", "1"}}}};
-  create(next, "writer", {"wal"});
-  run_for(30s);
+  add_second_volume(next);
   create(next, "reader", {"rows", "wal"});
   run_for(30s);
   EXPECT_EQ(row()["group"], json::array({"rows", "wal"}));
@@ -73,6 +78,23 @@ TEST_F(Takeover, the_new_home_is_announced_although_the_volume_joins_another_gro
   world.refused_volumes.clear();
   run_for(30s);
   EXPECT_THAT(world.volumes[next.hostname()][home_record_].dump(), HasSubstr(next.hostname()));
+}
+
+TEST_F(Takeover, a_volume_keeps_its_standby_while_the_group_that_it_joins_is_being_promoted) {
+  world.refused_volumes = {"rows"};
+  SimHost& next = hand_over();
+  add_second_volume(next);
+  ASSERT_EQ(row("wal")["standbys"].size(), 1U) << row("wal");
+  create(next, "reader", {"rows", "wal"});
+  run_for(30s);
+  EXPECT_THAT(row()["problems"].dump(), HasSubstr("no space left on device"));
+  EXPECT_EQ(row("wal")["group"], json::array({"wal"}));
+  EXPECT_EQ(row("wal")["standbys"].size(), 1U) << row("wal");
+
+  world.refused_volumes.clear();
+  run_for(60s);
+  EXPECT_EQ(row("wal")["group"], json::array({"rows", "wal"}));
+  EXPECT_EQ(row("wal")["standbys"].size(), 1U) << row("wal");
 }
 
 TEST_F(Takeover, a_container_is_created_in_the_end_although_the_standby_was_switched_off) {
@@ -102,6 +124,19 @@ TEST_F(Takeover, a_container_that_does_not_start_is_left_alone_once_the_standby_
 
   set_standbys("0");
   EXPECT_FALSE(row().contains("group")) << row();
+}
+
+TEST_F(Takeover, a_start_that_the_daemon_did_not_answer_is_repeated_although_the_standby_is_off) {
+  SimHost& next = hand_over();
+  create(next, "db", {});
+  run_for(10s);
+  set_standbys("0");
+
+  const auto was_lost = lose_next_start(next, errc::timeout);
+  next.daemon().handle("DELETE", "/containers/db", "", {});
+  run_for(30s);
+  EXPECT_TRUE(*was_lost);
+  EXPECT_TRUE(writers().contains(next.hostname()));
 }
 
 }  // namespace

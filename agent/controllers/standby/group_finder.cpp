@@ -254,6 +254,58 @@ asio::awaitable<Result<void>> GroupFinder::create(VolumeNames volumes, const See
   co_return co_await change_or_create(herd_, store_, key, edit);
 }
 
+asio::awaitable<Result<void>> GroupFinder::update(GroupVersion group, VolumeNames volumes,
+                                                  const Seen& seen) {
+  const VolumeBook::Edit edit = [&](VolumeGroup& now) -> Result<void> {
+    if (volume_names(now) != volume_names(*group))
+      return Error(errc::busy, "its volumes have changed");
+    describe(now, volumes, seen);
+    return {};
+  };
+  if (VolumeGroup next = *group; !edit(next) || next == *group) co_return Result<void>();
+  co_return co_await book_.change(group, edit);
+}
+
+/// `groups` has the new volumes of each of `own`, and then those of new groups.
+asio::awaitable<Result<void>> GroupFinder::write_groups(std::vector<GroupVersion> own,
+                                                        std::vector<VolumeNames> groups,
+                                                        Seen& seen) {
+  // Volumes that are to join a group whose record cannot be written now. They stay where they are,
+  // as they would otherwise have no record and no copies.
+  VolumeNames unwritten;
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    if (!guard_.may_describe(*own[i])) unwritten.insert(groups[i].begin(), groups[i].end());
+  }
+  Result<void> done;
+  VolumeNames grouped;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    VolumeNames& volumes = groups[i];
+    const bool is_new = i >= own.size(), may_write = is_new || guard_.may_describe(*own[i]);
+    if (!is_new)
+      std::ranges::set_intersection(volume_names(*own[i]), unwritten,
+                                    std::inserter(volumes, volumes.end()));
+    grouped.insert(volumes.begin(), volumes.end());
+    const bool is_too_large = volumes.size() > most_volumes_of_a_group;
+    Result<void> written;
+    if (is_too_large) {
+      written = Error(errc::too_large, "its containers share more than 256 volumes");
+    } else if (is_new) {
+      written = co_await create(volumes, seen);
+    } else if (may_write) {
+      written = co_await update(own[i], volumes, seen);
+    }
+    if (!may_write || (!written && !is_too_large)) unwritten.insert(volumes.begin(), volumes.end());
+    if (written) continue;
+    done = written;
+    if (!is_new && !is_too_large) continue;
+    for (const std::string& name : volumes)
+      seen.complaints[name] =
+          "the volume " + name + " has no standby and no backup yet: " + written.error().message;
+  }
+  if (done) grouped_ = std::move(grouped);
+  co_return done;
+}
+
 asio::awaitable<Result<void>> GroupFinder::survey() {
   const KeyedMutex::Lock lock = co_await surveying_.lock("");
   if (met_first_peer_) co_await herd_.clock.sleep_until(*met_first_peer_ + records_known_after);
@@ -266,32 +318,7 @@ asio::awaitable<Result<void>> GroupFinder::survey() {
     done = Error(errc::busy, "the records have changed meanwhile");
   std::vector<VolumeNames> groups;
   if (done) groups = regroup_keeping(staying_volumes(own, seen), before, seen.mounted, seen.wanted);
-  VolumeNames grouped;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    const VolumeNames& volumes = groups[i];
-    grouped.insert(volumes.begin(), volumes.end());
-    Result<void> written;
-    if (volumes.size() > most_volumes_of_a_group) {
-      written = Error(errc::too_large, "its containers share more than 256 volumes");
-    } else if (i >= own.size()) {
-      written = co_await create(volumes, seen);
-    } else if (guard_.may_describe(*own[i])) {
-      const VolumeBook::Edit edit = [&](VolumeGroup& group) -> Result<void> {
-        if (volume_names(group) != before[i]) return Error(errc::busy, "its volumes have changed");
-        describe(group, volumes, seen);
-        return {};
-      };
-      if (VolumeGroup next = *own[i]; edit(next) && next != *own[i])
-        written = co_await book_.change(own[i], edit);
-    }
-    if (written) continue;
-    done = written;
-    if (i < own.size() && written.error().code != errc::too_large) continue;
-    for (const std::string& name : volumes)
-      seen.complaints[name] =
-          "the volume " + name + " has no standby and no backup yet: " + written.error().message;
-  }
-  if (done) grouped_ = std::move(grouped);
+  if (done) done = co_await write_groups(own, std::move(groups), seen);
   std::erase_if(removed_, [this](const std::string& name) {
     return !grouped_.contains(name) || !mounted_.of({name}).empty();
   });

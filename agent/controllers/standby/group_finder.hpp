@@ -47,6 +47,9 @@ class GroupFinder {
   void describe(VolumeGroup& group, const VolumeNames& volumes, const Seen& seen) const;
   bool may_have_lost_its_records() const;
   asio::awaitable<Result<void>> create(VolumeNames volumes, const Seen& seen);
+  asio::awaitable<Result<void>> update(GroupVersion group, VolumeNames volumes, const Seen& seen);
+  asio::awaitable<Result<void>> write_groups(std::vector<GroupVersion> own,
+                                             std::vector<VolumeNames> groups, Seen& seen);
   void warn(const Seen& seen);
 
   Herd& herd_;

@@ -156,9 +156,10 @@ asio::awaitable<Result<void>> Takeover::start_containers(GroupVersion group) {
     if (const auto obstacle = book_.obstacle_to(std::vector(volumes.begin(), volumes.end())))
       done = Error(errc::declined, obstacle->why);
     // Without a standby or a backup, the record is kept only until the containers exist.
-    const bool is_last_try = done && !group->wanted.asks_for_anything();
+    const bool may_give_up = done && !group->wanted.asks_for_anything();
     if (done && container.runs) done = co_await containers_.act_on(*id, ContainerOperation::start);
-    if (done || is_last_try) finished.insert(container.name);
+    if (done || (may_give_up && done.error().code == errc::docker_refused))
+      finished.insert(container.name);
     if (!done) outcome = Error(errc::declined, container.name + ": " + done.error().message);
   }
   const VolumeBook::Edit edit = [&finished](VolumeGroup& next) {
