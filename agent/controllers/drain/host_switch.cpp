@@ -68,8 +68,9 @@ asio::awaitable<void> HostSwitch::keep() {
     if (position != Position::on) {
       co_await keep_off();
     } else if (herd_.own_status().daemon_up) {
-      co_await act_on_all(std::vector(stopped_.begin(), stopped_.end()), ContainerOperation::start);
-      if (herd_.own_status().daemon_up) stopped_.clear();
+      std::vector ids(stopped_.begin(), stopped_.end());
+      auto unanswered = co_await act_on_all(std::move(ids), ContainerOperation::start);
+      if (herd_.own_status().daemon_up) stopped_ = std::move(unanswered);
       if (stopped_.empty()) co_await remove_marks("");
       if (marks_.empty()) saved_ = position;
     }
@@ -127,16 +128,20 @@ asio::awaitable<Result<void>> HostSwitch::remove_marks(std::string but) {
   co_return Result<void>();
 }
 
-asio::awaitable<void> HostSwitch::act_on_all(std::vector<std::string> ids,
-                                             ContainerOperation operation) {
-  IndexedTask each = [this, ids, operation](std::size_t index) -> asio::awaitable<void> {
+asio::awaitable<std::set<std::string>> HostSwitch::act_on_all(std::vector<std::string> ids,
+                                                              ContainerOperation operation) {
+  const auto unanswered = std::make_shared<std::set<std::string>>();
+  IndexedTask each = [this, ids, operation,
+                      unanswered](std::size_t index) -> asio::awaitable<void> {
     if (!herd_.directory.has(herd_.self(), ids[index])) co_return;
     const auto done = co_await own_containers_.act_on(ids[index], operation);
+    if (!done && done.error().code != errc::docker_refused) unanswered->insert(ids[index]);
     if (!done)
       herd_.log->warn("{} of a managed container has failed id={} error={}", action_name(operation),
                       ids[index].substr(0, 12), loggable(done.error().message));
   };
   co_await for_each_index(herd_.tasks, "guests", ids.size(), acts_at_once, std::move(each));
+  co_return *unanswered;
 }
 
 }  // namespace dockherd::agent

@@ -35,7 +35,9 @@ class HostSwitch {
   asio::awaitable<void> keep_off();
   asio::awaitable<Result<void>> save();
   asio::awaitable<Result<void>> remove_marks(std::string but);
-  asio::awaitable<void> act_on_all(std::vector<std::string> ids, ContainerOperation operation);
+  /// Returns the ids for which the daemon did not answer.
+  asio::awaitable<std::set<std::string>> act_on_all(std::vector<std::string> ids,
+                                                    ContainerOperation operation);
 
   Herd& herd_;
   const OwnContainers& own_containers_;

@@ -288,7 +288,9 @@ asio::awaitable<Result<void>> PrimaryGuard::stop_all(Entry entry,
 asio::awaitable<Result<void>> PrimaryGuard::start_again(Entry entry) {
   const std::string id = entry->note.stopped.front();
   const auto started = co_await containers_.act_on(id, ContainerOperation::start);
-  if (!started && !herd_.own_status().daemon_up) co_return started;
+  // A daemon that is up carries on with a start that has timed out.
+  if (!started && (started.error().code == errc::daemon_lost || !herd_.own_status().daemon_up))
+    co_return started;
   if (!started)
     herd_.log->warn("a container could not be restarted name={} error={}", herd_.name_of(id),
                     loggable(started.error().message, 256));
