@@ -60,7 +60,9 @@ std::string encode_action(const RoomForAction& action) {
 }
 
 std::string encode_action(const ClaimNameAction& action) {
-  return dump_json(json{{"action", "claim-name"}, {"name", action.name}, {"token", action.token}});
+  json encoded{{"action", "claim-name"}, {"name", action.name}, {"token", action.token}};
+  if (action.ends_with_sender) encoded["ends_with_sender"] = true;
+  return dump_json(encoded);
 }
 
 std::string encode_action(const UsageAction& action) {

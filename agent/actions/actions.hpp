@@ -216,7 +216,8 @@ struct StatusAction {
 /// name_claims.
 struct ClaimNameAction {
   std::string name;
-  std::string token;  ///< Identifies this claim.
+  std::string token;              ///< Identifies this claim.
+  bool ends_with_sender = false;  ///< The claim ends soon after the sender is gone.
 };
 
 /// Between agents only: what a user has on the host that gets it. See quota_arbiter.

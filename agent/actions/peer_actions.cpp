@@ -28,8 +28,10 @@ Action decode_create_one(const JsonReader& request, std::string_view) {
 }
 
 Action decode_claim_name(const JsonReader& request, std::string_view) {
-  return ClaimNameAction{.name = request.required("name", "a container's name"),
+  ClaimNameAction action{.name = request.required("name", "a container's name"),
                          .token = request.required("token", "a token of the claim")};
+  request.read("ends_with_sender", action.ends_with_sender);
+  return action;
 }
 
 Action decode_node_info(const JsonReader&, std::string_view) {

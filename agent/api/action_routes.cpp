@@ -117,7 +117,8 @@ ActionRoutes::ActionRoutes(Herd& herd, ActionExecutor& executor, Creator& creato
 
 void ActionRoutes::add_claims(NameClaims& claims, QuotaArbiter& quotas, CreateKeys& keys) {
   const auto here = {Scope::local};
-  add<ClaimNameAction>(here, [&](auto& action, auto&) { return claims.decide(action); });
+  add<ClaimNameAction>(here,
+                       [&](auto& action, auto& call) { return claims.decide(call.from, action); });
   add<ClaimQuotaAction>(
       here, [&](auto& action, auto& call) { return quotas.decide(action, call.deadline); });
   add<UsageAction>(here,

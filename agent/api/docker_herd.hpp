@@ -61,6 +61,11 @@ class DockerHerd final : public engine_api::HerdPort {
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) override {
     return claims_.claim(std::move(name));
   }
+  asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_network(std::string name) override {
+    // No container's name has a space in it.
+    return claims_.claim("network " + name, NameClaims::LostHosts::keep_names,
+                         NameClaims::IfAgentIsGone::ends_soon);
+  }
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
       std::string network, json& endpoint, std::string container) override {
     return addresses_.before_connect(std::move(network), endpoint, std::move(container));

@@ -1,5 +1,7 @@
 #include "agent/claims/name_claims.hpp"
 
+#include <algorithm>
+
 #include "agent/claims/arbiters.hpp"
 #include "agent/state/notice_codec.hpp"
 #include "base/hex.hpp"
@@ -76,8 +78,8 @@ std::optional<Error> NameClaims::taken_by_lost_host(const std::string& name) con
           host->hostname);
 }
 
-asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(std::string name,
-                                                                               LostHosts lost) {
+asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(
+    std::string name, LostHosts lost, IfAgentIsGone if_gone) {
   if (name.empty()) co_return std::shared_ptr<Ticket>();
   if (const auto error = taken(name)) co_return *error;
   if (lost == LostHosts::keep_names) {
@@ -86,6 +88,7 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
   ClaimNameAction action;
   action.name = name;
   action.token = random_token(herd_.random);
+  action.ends_with_sender = if_gone == IfAgentIsGone::ends_soon;
   const TimePoint heard_by = herd_.clock.now() + removal_is_heard_in;
   Verdict verdict;
   for (;;) {
@@ -106,12 +109,13 @@ asio::awaitable<Result<std::shared_ptr<NameClaims::Ticket>>> NameClaims::claim(s
   co_return ticket;
 }
 
-ActionReply NameClaims::decide(const ClaimNameAction& action) {
+ActionReply NameClaims::decide(const NodeId& from, const ClaimNameAction& action) {
   const TimePoint now = herd_.clock.now();
   std::erase_if(claims_, [now](const auto& claim) { return claim.second.until <= now; });
   if (const auto error = taken(action.name)) return http_api::error_reply(*error);
-  const auto [claim, free] =
-      claims_.try_emplace(action.name, Claim{action.token, now + limits::longest_create});
+  const auto ends_with = action.ends_with_sender ? std::optional(from) : std::nullopt;
+  const auto [claim, free] = claims_.try_emplace(
+      action.name, Claim{action.token, now + limits::longest_create, ends_with});
   if (!free && claim->second.token != action.token) {
     ActionReply reply = http_api::error_reply(conflict(action.name, being_created));
     json body = *parse_json(reply.body);
@@ -142,6 +146,15 @@ void NameClaims::end_claim(const std::string& name, const std::string& token, bo
     claim->second.until = herd_.clock.now() + until_heard_of;
   } else {
     claims_.erase(claim);
+  }
+}
+
+/// The claims do not end at once. If only the agent was killed, its daemon completes the work, and
+/// the restarted agent reports the result.
+void NameClaims::on_departed(const NodeId& agent) {
+  for (auto& [name, claim] : claims_) {
+    if (claim.ends_with == agent)
+      claim.until = std::min(claim.until, herd_.clock.now() + until_heard_of);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "agent/actions/actions.hpp"
@@ -22,10 +23,14 @@ class NameClaims {
   using Ticket = engine_api::HerdPort::NameTicket;
   /// Whether the names of a lost host's containers are taken: it may come back with them.
   enum class LostHosts { keep_names, give_names };
+  /// What becomes of a claim when this agent is gone before it has released it. It has to stay
+  /// if another host may still be pulling an image for the container.
+  enum class IfAgentIsGone { stays, ends_soon };
 
   explicit NameClaims(Herd& herd) : herd_(herd) {
     // A container in the directory protects its name itself, without a claim.
     herd.events.name_seen.connect([this](const std::string& name) { claims_.erase(name); });
+    herd.events.peer_departed.connect([this](const DepartedPeer& peer) { on_departed(peer.id); });
     herd.events.on_notice(topic_name_released, [this](const NodeId&, const std::string& body) {
       return released(body);
     });
@@ -34,11 +39,12 @@ class NameClaims {
   NameClaims& operator=(const NameClaims&) = delete;
 
   /// See HerdPort::claim_name().
-  asio::awaitable<Result<std::shared_ptr<Ticket>>> claim(std::string name,
-                                                         LostHosts lost = LostHosts::keep_names);
+  asio::awaitable<Result<std::shared_ptr<Ticket>>> claim(
+      std::string name, LostHosts lost = LostHosts::keep_names,
+      IfAgentIsGone if_gone = IfAgentIsGone::stays);
 
   /// As the arbiter: 200, or 409 with Docker's message.
-  ActionReply decide(const ClaimNameAction& action);
+  ActionReply decide(const NodeId& from, const ClaimNameAction& action);
   /// As the arbiter: takes the notice that a claim has ended.
   Result<void> released(const std::string& notice);
 
@@ -46,11 +52,13 @@ class NameClaims {
   struct Claim {
     std::string token;
     TimePoint until;
+    std::optional<NodeId> ends_with;
   };
   class Held;
 
   void release(const NodeId& arbiter, const std::string& name, const std::string& token, bool used);
   void end_claim(const std::string& name, const std::string& token, bool used);
+  void on_departed(const NodeId& agent);
   std::optional<Error> taken(const std::string& name) const;
   std::optional<Error> taken_by_lost_host(const std::string& name) const;
 

@@ -62,7 +62,8 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
   const std::string subject = address_subject(vni, address);
   const TimePoint deadline = herd_.clock.now() + last_claim_ends_in;
   for (;;) {
-    auto ticket = co_await claims_.claim(subject);
+    auto ticket = co_await claims_.claim(subject, NameClaims::LostHosts::keep_names,
+                                         NameClaims::IfAgentIsGone::ends_soon);
     const auto holder = networks_.holder_of(vni, address);
     if (holder && holder->container != container) {
       if (is_left_behind_(holder->container)) co_return Ticket();

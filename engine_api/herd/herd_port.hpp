@@ -214,6 +214,8 @@ class HerdPort {
   };
   using Tickets = std::vector<std::shared_ptr<NameTicket>>;
   virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) = 0;
+  /// The same for a network that is about to be created, or extended to more hosts.
+  virtual asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_network(std::string name) = 0;
   /// The same for the address of a container of this agent that joins a herd-wide network.
   /// `endpoint`, Docker's settings, gets one when the daemon cannot choose it, and outlives the
   /// call. Fails with docker_refused (403).

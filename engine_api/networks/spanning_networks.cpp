@@ -120,10 +120,8 @@ asio::awaitable<void> wait_for_starting_agents(ApiContext& context) {
 asio::awaitable<Result<NetworkClaim>> claim_network(ApiContext& context, std::string name) {
   if (name.empty()) co_return NetworkClaim();
   const TimePoint deadline = context.clock.now() + longest_making;
-  // No container's name has a space in it.
-  const std::string subject = "network " + name;
   for (;;) {
-    auto claim = co_await context.herd.claim_name(subject);
+    auto claim = co_await context.herd.claim_network(name);
     if (claim) co_return *std::move(claim);
     if (context.clock.now() >= deadline) break;
     co_await context.clock.sleep_for(look_again);

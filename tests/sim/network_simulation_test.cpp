@@ -81,6 +81,19 @@ class NetworkedHerd {
     return given.size();
   }
 
+  /// Null if the host does not get the address. It keeps it while the result lives.
+  std::shared_ptr<void> claim(SimHost& host, const std::string& address) {
+    std::optional<std::shared_ptr<void>> given;
+    json endpoint{{"IPAMConfig", {{"IPv4Address", address}}}};
+    SimProcess& process = host.process();
+    asio::co_spawn(
+        process.executor(),
+        process.node().docker_herd().claim_address("net0", endpoint, host.hostname()),
+        [&](const std::exception_ptr&, const auto& ticket) { given = ticket ? *ticket : nullptr; });
+    EXPECT_TRUE(time_.run_until([&] { return given.has_value(); }, time_.now() + minutes(1)));
+    return given.value_or(nullptr);
+  }
+
   /// Bytes that the hosts have sent on average.
   double sent() const {
     double bytes = 0;
@@ -184,6 +197,25 @@ TEST(HerdWithNetworks, costs_no_more_than_hosts_times_networks) {
   const double small = sent_for_networks(6, 10);
   EXPECT_LT(sent_for_networks(6, 40), 4.4 * small);
   EXPECT_LT(sent_for_networks(21, 10), 4.4 * small) << "four times as many others";
+}
+
+TEST(HerdWithNetworks, frees_the_addresses_that_a_lost_host_had_claimed) {
+  NetworkedHerd herd(3, 1);
+  ASSERT_TRUE(herd.wait_until_connected(2, seconds(60)));
+  const std::string subnet = herd.spans().at("net0").pools.at(0).at("Subnet");
+  // Each of the three agents is the arbiter of some of these addresses.
+  std::map<std::string, std::shared_ptr<void>> claims;
+  for (int last = 100; last < 109; ++last) {
+    const std::string address = subnet.substr(0, subnet.rfind('.') + 1) + std::to_string(last);
+    claims[address] = herd.claim(herd.host(0), address);
+    ASSERT_NE(claims[address], nullptr) << address;
+  }
+  EXPECT_EQ(herd.claim(herd.host(1), claims.begin()->first), nullptr);
+
+  herd.host(0).end_agent(Ending::power_off);
+  herd.time().run_for(seconds(10));
+  for (const auto& [address, claim] : claims)
+    EXPECT_NE(herd.claim(herd.host(1), address), nullptr) << address;
 }
 
 }  // namespace

@@ -139,6 +139,32 @@ TEST_F(Takeover, a_start_that_the_daemon_did_not_answer_is_repeated_although_the
   EXPECT_TRUE(writers().contains(next.hostname()));
 }
 
+// The arbiter of the container's name depends on the seed. Its claims are lost with it.
+TEST(SecondTakeover, does_not_wait_for_the_name_that_the_lost_host_had_claimed) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    StandbySimulation herd(seed, false, 1);
+    SimHost& old = herd.world.host(herd.primary);
+    const auto run_until = [&herd](const std::function<bool()>& is_so) {
+      return herd.world.time.run_until(is_so, herd.world.time.now() + 30s);
+    };
+    herd.world.send(old, {{"action", "failover"}, {"name", "db"}});
+    ASSERT_TRUE(run_until([&] { return herd.primary != old.hostname(); }));
+    SimHost& next = herd.world.host(herd.primary);
+    bool is_creating = false;
+    next.process().docker().intercept = [&is_creating](const auto& request) {
+      is_creating = is_creating || request.target.ends_with("/create?name=db");
+      return std::nullopt;
+    };
+    ASSERT_TRUE(run_until([&] { return is_creating; }));
+    herd.power_off(next);
+    herd.run_for(10s);
+
+    herd.world.send(old, {{"action", "failover"}, {"name", "rows"}});
+    herd.run_for(20s);
+    EXPECT_EQ(herd.writers().size(), 1U) << "seed " << seed << ": " << herd.primary;
+  }
+}
+
 }  // namespace
 
 }  // namespace dockherd::sim

@@ -119,7 +119,8 @@ asio::awaitable<Result<std::string>> Takeover::create(GroupVersion group,
       co_return find_text(*there, "Id");
     co_return Error(errc::declined, "another container has its name: rename or remove that one");
   }
-  const auto ticket = co_await claims_.claim(container.name, NameClaims::LostHosts::give_names);
+  const auto ticket = co_await claims_.claim(container.name, NameClaims::LostHosts::give_names,
+                                             NameClaims::IfAgentIsGone::ends_soon);
   if (!ticket) co_return ticket.error();
   CreateOneAction action;
   action.name = container.name;

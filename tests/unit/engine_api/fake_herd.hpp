@@ -47,6 +47,9 @@ class FakeHerd final : public HerdPort {
   void removed(const FoundContainer& container) override;
 
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_name(std::string name) override;
+  asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_network(std::string name) override {
+    return claim_name("network " + name);
+  }
   asio::awaitable<Result<std::shared_ptr<NameTicket>>> claim_address(
       std::string network, json& endpoint, std::string container) override;
   bool serves_names(const std::string&) const override { return true; }
