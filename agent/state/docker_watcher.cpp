@@ -83,7 +83,7 @@ std::vector<std::string> former_name_holders(const Herd& herd, const TableChange
 
 }  // namespace
 
-/// A caller that waits for the daemon's next answer.
+/// A caller that waits for the daemon's next answer, or for the removal of a container.
 class DockerWatcher::Reader {
  public:
   explicit Reader(DockerWatcher& watcher)
@@ -98,7 +98,7 @@ class DockerWatcher::Reader {
     outcome_ = answer;
     answer_.try_send(boost::system::error_code());
   }
-  /// Whether the daemon answered, or why not.
+  /// Succeeds when the table may have caught up. Fails if the daemon did not answer.
   asio::awaitable<Result<void>> next() {
     co_await answer_.async_receive(asio::use_awaitable);
     co_return outcome_;
@@ -366,6 +366,8 @@ void DockerWatcher::stopped(const std::string& id) {
 void DockerWatcher::removed(const std::string& id) {
   freshness_.replaced(id, false);
   apply(table_.remove(id));
+  // A reader may be waiting for this container alone, and the daemon is not asked about it again.
+  for (Reader* reader : readers_) reader->tell(Result<void>());
 }
 
 asio::awaitable<Result<engine_api::OwnList>> DockerWatcher::list(TimePoint deadline) {

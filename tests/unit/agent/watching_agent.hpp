@@ -65,6 +65,9 @@ class WatchingTest : public testing::Test {
 
   /// Agents are of hosts 1, 2, …, in this order. It has yet to be started.
   WatchingAgent& add_agent(fakes::FakeDockerSettings daemon_times = {});
+  using Listed = std::shared_ptr<std::optional<Result<std::string>>>;
+  /// Calls DockerWatcher::list(). The result is filled in when the call returns.
+  Listed begin_list(WatchingAgent& agent);
   /// What DockerWatcher::list() comes to.
   Result<std::string> list(WatchingAgent& agent);
   /// What it comes to for so many who call it 20 ms one after the other.
@@ -73,10 +76,6 @@ class WatchingTest : public testing::Test {
   fakes::VirtualTime time;
   fakes::MemoryNetwork network{time};
   std::vector<std::unique_ptr<WatchingAgent>> agents;
-
- private:
-  using Listed = std::shared_ptr<std::optional<Result<std::string>>>;
-  Listed begin_list(WatchingAgent& agent);
 };
 
 }  // namespace dockherd::agent

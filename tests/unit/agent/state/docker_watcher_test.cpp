@@ -177,6 +177,32 @@ TEST_F(DockerWatcherTest, a_list_waits_for_what_was_changed_before_it) {
   EXPECT_THAT(*listed, Not(HasSubstr(id)));
 }
 
+/// As with "docker rm -f": the daemon reports that the process has ended, still lists the container
+/// as running, and removes it while the watcher pauses before its next request.
+TEST_F(DockerWatcherTest, a_list_stops_waiting_for_a_container_that_is_removed) {
+  fakes::FakeDockerSettings late_events;  // An event would cause a request, which ends the wait.
+  late_events.event = {1s, 1s};
+  WatchingAgent& agent = add_agent(late_events);
+  agent.herd.settings.relist_interval = 1h;
+  agent.start();
+  for (auto delay = 0ms; delay < 100ms; delay += 5ms) {
+    SCOPED_TRACE("removed after " + std::to_string(delay.count()) + " ms");
+    const std::string id = agent.create("web");
+    agent.daemon.start(id, agent.clock.wall_now());
+    time.run_for(5s);
+    agent.docker_watcher.stopped(id);
+    const Listed listed = begin_list(agent);
+    time.run_for(delay);
+    ASSERT_FALSE(listed->has_value());
+    agent.remove(id);
+    agent.docker_watcher.removed(id);
+    time.run_for(20ms);
+    ASSERT_TRUE(listed->has_value());
+    ASSERT_TRUE(listed->value()) << listed->value().error().message;
+    EXPECT_THAT(*listed->value(), Not(HasSubstr(id)));
+  }
+}
+
 /// Lists of 200 ms, a burst of changes, and then readers that poll: each of them made the others
 /// begin again, and all lists stayed empty for as long as they read.
 TEST_F(DockerWatcherTest, lists_are_complete_soon_after_a_burst_whoever_reads) {
