@@ -84,7 +84,9 @@ asio::awaitable<void> EventCalls::tell(ApiRequest& request, EventListener& liste
       co_await exchange.end();
       co_return;
     }
-    co_await listener.wait(listener.next_due());
+    const TimePoint due = listener.next_due();
+    // If `until` has passed during a write, nothing else would wake the listener.
+    if (last || !listener.over()) co_await listener.wait(due);
   }
 }
 

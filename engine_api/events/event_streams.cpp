@@ -251,10 +251,12 @@ asio::awaitable<void> EventStreams::watch_nodes() {
 }
 
 void EventStreams::follow_nodes(const StreamPtr& stream, const Present& present) {
-  if (stream->ended || is_past(*stream)) return;
+  if (stream->ended) return;
+  // This also applies after `until`, because a lost host never ends its stream.
   for (auto& [id, source] : stream->sources) {
     if (source->present && !present.ids.contains(id)) node_went(*stream, *source);
   }
+  if (is_past(*stream)) return;
   for (const HerdNode& node : present.nodes) {
     if (!stream->order.query.wants_node(node.view)) continue;
     const auto known = stream->sources.find(node.view.id);
@@ -331,7 +333,8 @@ void EventStreams::node_went(EventStream& stream, EventSource& source) {
 /// Not for listeners to kept events: read_herd() gives them these.
 void EventStreams::tell_of_node(EventStream& stream, std::string_view action,
                                 const NodeView& node) {
-  if (stream.order.kept || !stream.order.query.wants_node_event(action, node)) return;
+  if (stream.order.kept || is_past(stream)) return;
+  if (!stream.order.query.wants_node_event(action, node)) return;
   // The empty name stands for the herd, which is no open host: no event waits for it. When there is
   // no room for the event it is dropped: the client reads too slowly.
   SharedEvent event = EventCache::of_herd(node_event(action, node, context_.wall_nano()));

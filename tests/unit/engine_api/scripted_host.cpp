@@ -182,7 +182,8 @@ void ScriptedHost::break_streams() {
 }
 
 asio::awaitable<void> ScriptedHost::tell_events(http_api::Exchange& exchange) {
-  const bool past_only = history_only || exchange.target().find("until=") != std::string_view::npos;
+  const bool has_until = exchange.target().find("until=") != std::string_view::npos;
+  const bool past_only = history_only || (has_until && !ignores_until);
   const auto told = std::make_shared<Told>(executor_);
   told->lines = history;
   const auto at = streams_.insert(streams_.end(), told);

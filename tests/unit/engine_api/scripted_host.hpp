@@ -52,6 +52,7 @@ class ScriptedHost final : public http_api::DockerApi {
   // Events.
   std::vector<std::string> history;  ///< Lines told at the begin of each stream.
   bool history_only = false;         ///< Streams end after it, as those with `until` do.
+  bool ignores_until = false;        ///< Streams with `until` stay open, as when the host hangs.
   void tell(const std::string& line);
   void break_streams();
   std::size_t streams() const { return streams_.size(); }

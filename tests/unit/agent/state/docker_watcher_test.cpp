@@ -203,6 +203,22 @@ TEST_F(DockerWatcherTest, a_list_stops_waiting_for_a_container_that_is_removed) 
   }
 }
 
+TEST_F(DockerWatcherTest, a_list_keeps_waiting_for_one_container_when_another_is_removed) {
+  WatchingAgent& agent = add_agent(slow_lists());
+  const std::string started = agent.create("started");
+  const std::string removed = agent.create("removed");
+  agent.start();
+  time.run_for(2s);
+  agent.daemon.start(started, agent.clock.wall_now());
+  agent.docker_watcher.touch(started);
+  const Listed listed = begin_list(agent);
+  time.run_for(10ms);
+  agent.remove(removed);
+  time.run_for(1s);
+  ASSERT_TRUE(listed->has_value() && listed->value());
+  EXPECT_THAT(*listed->value(), HasSubstr(R"("State":"running")"));
+}
+
 /// Lists of 200 ms, a burst of changes, and then readers that poll: each of them made the others
 /// begin again, and all lists stayed empty for as long as they read.
 TEST_F(DockerWatcherTest, lists_are_complete_soon_after_a_burst_whoever_reads) {

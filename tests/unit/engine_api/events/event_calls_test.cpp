@@ -94,6 +94,21 @@ TEST_F(EventsOfTheHerd, of_a_host_that_is_down_are_missing_and_the_rest_ends) {
   });
 }
 
+TEST_F(EventsOfTheHerd, end_when_a_host_is_lost_after_the_last_moment_that_was_asked_for) {
+  with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
+    host("h2").history = {event("a", 10)};
+    host("h2").ignores_until = true;
+    auto client = events_client();
+    co_await expect_open(*client, "since=0&until=1", 200);
+    co_await expect_action(*client, "a");
+    herd.lost = {LostHost{"h2", "silent"}};
+    herd.erase_node("h2");
+    const std::string end = co_await client->line();
+    EXPECT_EQ(end, "");  // The loss is later than `until`, so it is not reported.
+    EXPECT_TRUE(client->complete());
+  });
+}
+
 TEST_F(EventsOfTheHerd, are_refused_in_dockers_words) {
   with_hosts({"h1", "h2"}, [this]() -> asio::awaitable<void> {
     for (const char* name : {"h1", "h2"}) {
