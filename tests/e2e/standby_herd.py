@@ -1,5 +1,6 @@
 """A herd with a key, users and a webhook whose volumes have standbys, and a writer by which a copy shows whether it is of one moment."""
 
+import contextlib
 import pathlib
 import time
 from collections.abc import Iterator
@@ -79,6 +80,15 @@ class Standbys:
 
     def rows(self, container: str) -> int:
         return int(self.docker("exec", container, "sh", "-c", "wc -l < /a/rows").text)
+
+    @contextlib.contextmanager
+    def cordoned(self, name: str) -> Iterator[None]:
+        """Uncordons the host after a failure too, because the next tests share the herd."""
+        self.dockherd("cordon", name)
+        try:
+            yield
+        finally:
+            self.dockherd("uncordon", name)
 
     def off(self, name: str) -> None:
         self.hosts[name].off()

@@ -212,15 +212,14 @@ def test_a_cluster_s_files_fail_over_and_move(standbys: Standbys) -> None:  # no
     note("one")
     device = standbys.docker("exec", "node-1.lab.bob", "grep", " /files ", "/proc/self/mountinfo", user="bob").text.split()[2]
     assert pathlib.Path(f"/sys/class/bdi/{device}/read_ahead_kb").read_text() == "4096\n"
-    standbys.dockherd("cordon", "host3")
-    try:
-        standbys.dockherd("drain", "host1", "--wait")
-        assert standbys.volume("cluster/lab.bob")["host"] == "host2" and note("two") == ["one", "two"]
-    finally:
-        standbys.dockherd("uncordon", "host1")
-    standbys.dockherd("volume", "label", "cluster/lab", "dockherd.standby=1", "dockherd.standby.interval=1s", user="bob")
-    assert standbys.current("cluster/lab.bob") == ["host1"]
-    standbys.dockherd("uncordon", "host3")
+    with standbys.cordoned("host3"):
+        try:
+            standbys.dockherd("drain", "host1", "--wait")
+            assert standbys.volume("cluster/lab.bob")["host"] == "host2" and note("two") == ["one", "two"]
+        finally:
+            standbys.dockherd("uncordon", "host1")
+        standbys.dockherd("volume", "label", "cluster/lab", "dockherd.standby=1", "dockherd.standby.interval=1s", user="bob")
+        assert standbys.current("cluster/lab.bob") == ["host1"]
     standbys.off("host2")
     standbys.dockherd("failover", "-y", "cluster/lab", user="bob")
     assert note("three") == ["one", "two", "three"]

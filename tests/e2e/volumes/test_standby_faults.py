@@ -109,19 +109,19 @@ def test_a_standby_with_a_full_disk_is_told_of_and_made_anew_elsewhere(standbys:
     standbys.write("db")
     full = standbys.hosts[standbys.current("db")[0]]
     other = ({"host2", "host3"} - {full.name}).pop()
-    standbys.dockherd("cordon", other)
     inside = ["nsenter", "-t", full.run("pidof", "dockerd").stdout.strip(), "-m"]
     full.run(*inside, "mount", "-t", "tmpfs", "-o", "size=25m", "small", copy_on(full))
     try:
-        kill_helpers(standbys, full)
-        time.sleep(1)
-        standbys.current("db")
-        standbys.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=30")
-        assert "No space left" in standbys.herd.told("standby-late")["text"]
-        assert "No space left" in " ".join(standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).lines)
-        assert 'dockherd_standbys_missing{volume="db, db-log"} 1' in standbys.herd.ask("mona", 0)("GET", "/metrics").text
-        assert standbys.volume("db")["standbys"][0]["age"] > 10
-        standbys.dockherd("uncordon", other)
+        with standbys.cordoned(other):
+            kill_helpers(standbys, full)
+            time.sleep(1)
+            standbys.current("db")
+            standbys.docker("exec", "db", "dd", "if=/dev/urandom", "of=/a/large", "bs=1M", "count=30")
+            # On a busy machine, the copy has already been late once, while its helper was replaced.
+            until(lambda: "No space left" in standbys.herd.told("standby-late")["text"], 60, what="the webhook hears the reason")
+            assert "No space left" in " ".join(standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).lines)
+            assert 'dockherd_standbys_missing{volume="db, db-log"} 1' in standbys.herd.ask("mona", 0)("GET", "/metrics").text
+            assert standbys.volume("db")["standbys"][0]["age"] > 10
         assert standbys.current("db") == [other]
     finally:
         full.run(*inside, "umount", "--lazy", copy_on(full))
@@ -301,11 +301,10 @@ def test_a_handover_is_taken_back_when_the_new_host_is_lost(standbys: Standbys, 
 
 
 def test_a_container_whose_name_begins_another_s_id_is_started_all_the_same(standbys: Standbys) -> None:  # noqa: F811
-    standbys.dockherd("cordon", "host3")
     name = standbys.hosts["host2"].docker("create", "busybox")[:4]
-    standbys.write(name)
-    standbys.current(name)
-    standbys.dockherd("uncordon", "host3")
+    with standbys.cordoned("host3"):
+        standbys.write(name)
+        standbys.current(name)
     standbys.off("host1")
     standbys.dockherd("failover", "-y", name)
     assert running(standbys.hosts["host2"]) == [name]
