@@ -118,12 +118,18 @@ def test_a_full_disk_a_dead_daemon_a_failed_release_and_a_lack_of_memory(tmp_pat
 @pytest.mark.long  # Unit tests have these decisions.
 def test_good_deploys_and_restarts_of_agents_raise_no_alarm(tmp_path: pathlib.Path) -> None:
     with notified_shop(3, tmp_path, "slack", as_host_add=True) as (shop, receivers):
+        del shop.labels["dockherd.standby.interval"]  # At 1 s, a copy really is late if an agent restarts on a busy machine.
         for number in range(50):
             shop.deploy()
             if number % 10 == 9:
                 shop.herd.agents[number % 3].stop()
                 shop.repair()
-        throughout(lambda: not receivers.shown["slack"] and not shop.herd.listener.heard, 30)
+
+        def is_quiet() -> bool:
+            alarms = [*receivers.shown["slack"], *shop.herd.listener.heard]
+            assert not alarms, alarms
+            return True
+        throughout(is_quiet, 30)
         shop.dockherd("notify", "test", "slack")
         assert len(receivers.shown["slack"]) == 1
 
