@@ -2,7 +2,7 @@
 // in memory. They join, stall, get and lose containers, leave and return, and are lost in every
 // way; each time is held against its bound. What an agent pays is printed per size, and with it by
 // which power of the herd's size it grows.
-//   sim_scale [--json FILE] [AGENTS...]   (default: 10 50 200 1000, which takes some minutes)
+//   sim_scale [--json FILE] [AGENTS...]   (default: 10 50 200 1000, which takes an hour or more)
 // Ends with 1 when a bound was missed.
 #include <malloc.h>
 
