@@ -160,7 +160,9 @@ class StandbySimulation {
     return checker.complaints;
   }
 
-  std::string primary;  ///< By the replica that was written last.
+  // From the replica that was written last.
+  std::string primary;
+  agent::VolumeGroup record;
   StandbyChecker checker;
   WiredHerd world;
   SimDisks disks{world};
@@ -172,6 +174,7 @@ class StandbySimulation {
             struct_from<agent::VolumeGroup>(member_at(replica, {"card", "body"}), "")) {
       checker.note_record(*group, world.time.now());
       primary = group->primary;
+      record = *group;
     }
   }
 

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/controllers/standby/last_rounds.hpp"
 #include "tests/sim/seeds.hpp"
 #include "tests/sim/standby_simulation.hpp"
 
@@ -166,6 +167,27 @@ class VolumeAccidents : StandbySimulation {
     run_for(90s);
     recover_with_newest_of({forgotten_write});
     return checker.complaints;
+  }
+
+  /// The primary never learns that the copy is whole. On a full disk, the copy's host would remove
+  /// it without a check if the record called it unfinished.
+  std::set<std::string> forget_that_a_first_copy_was_finished() {
+    SimHost &host = world.host(primary), &first = standby_host(0);
+    SimHost* second = nullptr;
+    power_off(first);
+    disks.on_commit = [&](const auto& name, const Writes&) { second = &world.host(name); };
+    if (!world.time.run_until([&] { return second != nullptr; }, world.time.now() + 60s))
+      return {"no other host got a copy"};
+    disks.on_commit = [](const auto&, const Writes&) {};
+    power_off(host);
+    power_off(*second);
+    host.start_agent();
+    first.start_agent();
+    run_for(90s);
+    if (record.standby_on(second->hostname())) return {"it was not replaced"};
+    if (agent::is_noted_as_unfinished(record, second->hostname()))
+      return {"a whole copy is noted as unfinished"};
+    return {};
   }
 
   /// The host's clock was ahead when it was the primary for the first time.
@@ -429,6 +451,10 @@ TEST(VolumeAccidents, a_standby_keeps_a_round_that_the_primary_has_forgotten) {
 TEST(VolumeAccidents, a_standby_that_is_replaced_while_it_is_up_keeps_a_forgotten_round) {
   EXPECT_THAT(VolumeAccidents(1, 3, 1).forget_the_last_round_of_a_failing_standby(),
               testing::IsEmpty());
+}
+
+TEST(VolumeAccidents, a_first_copy_that_was_committed_is_never_noted_as_unfinished) {
+  EXPECT_THAT(VolumeAccidents(1, 3, 1).forget_that_a_first_copy_was_finished(), testing::IsEmpty());
 }
 
 TEST(VolumeAccidents, stamps_from_before_a_failover_do_not_hide_a_restored_snapshot) {

@@ -16,6 +16,12 @@ CopyMoment newest_known_by(CopyMoment note) {
 
 }  // namespace
 
+void add_standby(VolumeGroup& group, const std::string& host) {
+  if (group.standby_on(host) != nullptr) return;
+  group.standbys.push_back({host});
+  group.last_sent.try_emplace(host, group.epoch, unfinished_moment);
+}
+
 void note_last_round(VolumeGroup& group, const std::string& host,
                      std::optional<CopyMoment> latest) {
   const auto old = group.last_sent.find(host);
@@ -25,9 +31,9 @@ void note_last_round(VolumeGroup& group, const std::string& host,
   // A whole copy that was never reached is protected as unseen.
   if (!latest && (has_note || is_whole)) return;
   if (!latest || *latest == CopyMoment()) {
-    // The record may know of a round that a restored primary has forgotten.
-    const bool had_round = is_whole || (has_note && !is_noted_as_unfinished(group, host));
-    group.last_sent[host] = {group.epoch, had_round ? handed_over_moment : unfinished_moment};
+    // The primary may have forgotten a round, so only the record can tell that there was none.
+    const bool is_unfinished = !is_whole && is_noted_as_unfinished(group, host);
+    group.last_sent[host] = {group.epoch, is_unfinished ? unfinished_moment : handed_over_moment};
     return;
   }
   // Without a known round in this epoch, any round of this epoch counts as forgotten.

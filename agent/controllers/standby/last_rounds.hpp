@@ -15,6 +15,10 @@ struct KnownCopy {
   bool is_whole = false;
 };
 
+/// Adds a standby, and notes its copy as unfinished unless the host has a note already. The primary
+/// removes the note before it commits a round, so a copy with that note has had none since then.
+void add_standby(VolumeGroup& group, const std::string& host);
+
 /// Writes VolumeGroup::last_sent for the host.
 void note_last_round(VolumeGroup& group, const std::string& host, std::optional<CopyMoment> latest);
 

@@ -200,7 +200,7 @@ asio::awaitable<Result<void>> Replicator::change_standbys(GroupVersion group,
     for (const std::string& host : plan.dropped) drop(*group, host, next);
     for (const std::string& host : plan.replaceable) drop(*group, host, next);
     for (const std::string& host : added) {
-      if (!next.standby_on(host) && !next.volumes.empty()) next.standbys.push_back({host});
+      if (!next.volumes.empty()) add_standby(next, host);
     }
     return Result<void>();
   };
@@ -243,9 +243,12 @@ void Replicator::tell_changes(const KnownGroup& group, const std::vector<Standby
 asio::awaitable<Result<std::shared_ptr<void>>> Replicator::need_standby(GroupVersion group,
                                                                         std::string host) {
   const std::shared_ptr<void> need = std::make_shared<int>();
-  copy_of(*group, host)->need = need;
+  const auto copy = copy_of(*group, host);
+  copy->need = need;
+  // The first round may begin before this agent's version of the record has the new note.
+  copy->may_have_bounds |= group->standby_on(host) == nullptr;
   const VolumeBook::Edit edit = [&host](VolumeGroup& next) {
-    if (!next.standby_on(host)) next.standbys.push_back({host});
+    add_standby(next, host);
     return Result<void>();
   };
   if (auto done = co_await book_.change(group, edit); !done) co_return done.error();

@@ -104,6 +104,8 @@ asio::awaitable<Result<void>> Replicator::send_round(GroupVersion group, std::st
     copy.session = session;
     copy.taken = *taken;
     copy.latest = session->contents().moment;
+    // A restored primary may have an old version of the record, without the note for this copy.
+    copy.may_have_bounds |= !copy.taken && host != group->primary;
   }
   const std::shared_ptr<CopySession> session = copy.session;
   const RoundContext context{herd_, mounted_, guard_.freezing,

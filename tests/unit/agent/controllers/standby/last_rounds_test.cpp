@@ -72,24 +72,36 @@ TEST_F(LastRounds, a_note_that_an_earlier_release_has_left_is_ignored_and_replac
 
 TEST_F(LastRounds, a_first_copy_is_noted_as_unfinished_whether_or_not_it_was_reached) {
   for (const std::optional<CopyMoment>& latest : {std::optional<CopyMoment>(), {CopyMoment()}}) {
+    add_standby(group, "added");
+    drop_standby(group, "added", {latest, false}, 0);
+    EXPECT_TRUE(is_noted_as_unfinished(group, "added"));
+    EXPECT_FALSE(keeps("added", {2, handed_over_moment}));
+    group.last_sent.clear();
+  }
+}
+
+TEST_F(LastRounds, a_copy_is_not_noted_as_unfinished_again_once_a_commit_has_removed_the_note) {
+  for (const std::optional<CopyMoment>& latest : {std::optional<CopyMoment>(), {CopyMoment()}}) {
     group.last_sent.clear();
     note_last_round(group, "new", latest);
-    EXPECT_TRUE(is_noted_as_unfinished(group, "new"));
-    EXPECT_FALSE(keeps("new", {2, handed_over_moment}));
+    add_standby(group, "new");
+    EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
+    EXPECT_EQ(group.standbys.size(), 2U);
   }
 }
 
 TEST_F(LastRounds, a_copy_with_a_known_round_is_not_noted_as_unfinished) {
   drop_standby(group, "whole", {CopyMoment(1, 5), true}, 0);
   EXPECT_FALSE(is_noted_as_unfinished(group, "whole"));
-  note_last_round(group, "new", std::nullopt);
-  note_last_round(group, "new", CopyMoment(2, 5));
-  EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
-  EXPECT_TRUE(keeps("new", {2, 5}));
+  add_standby(group, "added");
+  note_last_round(group, "added", CopyMoment(2, 5));
+  EXPECT_FALSE(is_noted_as_unfinished(group, "added"));
+  EXPECT_TRUE(keeps("added", {2, 5}));
 }
 
 TEST_F(LastRounds, a_standby_that_was_added_again_keeps_its_note) {
-  group.last_sent["new"] = {2, 5};
+  drop_standby(group, "new", {CopyMoment(2, 5), true}, 0);
+  add_standby(group, "new");
   drop_standby(group, "new", {}, 0);
   EXPECT_FALSE(is_noted_as_unfinished(group, "new"));
   EXPECT_FALSE(keeps("new", {2, 5}));
