@@ -108,7 +108,7 @@ struct VolumeGroup {
   std::vector<StandbyHost> standbys;
   std::vector<FormerHost> former;
   /// By host, the last round that it was sent before it failed, was replaced or got a new primary.
-  /// The entry is removed before the host's next round, or with its copy.
+  /// A new standby starts as "unfinished". The next commit or the copy's removal erases the entry.
   std::map<std::string, CopyMoment> last_sent;
 
   // What is left of a failover.
