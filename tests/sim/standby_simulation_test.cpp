@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/controllers/standby/last_rounds.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace dockherd::sim {
@@ -115,6 +116,32 @@ TEST(Standby, a_replaced_copy_that_has_nothing_new_is_removed) {
   EXPECT_THAT(simulation.world.volumes[standby],
               testing::Not(testing::Contains(testing::Key(testing::AnyOf(
                   testing::StartsWith("rows-from-"), testing::HasSubstr("-standby-"))))));
+}
+
+TEST(Standby, a_new_standby_is_noted_as_unfinished_until_just_before_its_first_commit) {
+  for (const bool is_for_a_handover : {false, true}) {
+    SCOPED_TRACE(is_for_a_handover ? "added for a handover" : "added as a replacement");
+    StandbySimulation simulation(1, true, 1, 3);
+    WiredHerd& world = simulation.world;
+    const std::string standby = simulation.record.standbys.at(0).host;
+    std::string added;
+    for (const auto& host : world.hosts) {
+      if (host->hostname() != simulation.primary && host->hostname() != standby)
+        added = host->hostname();
+    }
+    const auto is_noted = [&] { return agent::is_noted_as_unfinished(simulation.record, added); };
+    std::optional<bool> was_noted_at_commit;
+    simulation.disks.on_commit = [&](const std::string& host, const Writes&) {
+      if (host == added && !was_noted_at_commit) was_noted_at_commit = is_noted();
+    };
+    if (is_for_a_handover)
+      world.send(world.host(standby), {{"action", "failover"}, {"name", "rows"}, {"to", added}});
+    else
+      simulation.power_off(world.host(standby));
+    ASSERT_TRUE(world.time.run_until(is_noted, world.time.now() + 60s));
+    simulation.run_for(10s);
+    EXPECT_EQ(was_noted_at_commit, false);
+  }
 }
 
 TEST(Standby, a_handover_can_be_taken_back_whenever_the_new_host_is_lost) {
