@@ -105,6 +105,7 @@ def test_forgetting_the_new_host_ends_an_undecided_move(moving: Moving) -> None:
     until_successor_runs(moving)
     moving.new.off()
     until(lambda: moving.row("db")["state"] == "undecided", 60)
+    until(lambda: moving.herd[2].nodes()["host2"]["state"] == "lost", 30)  # Each agent notices it in its own time.
     moving.dockherd("forget", "host2")
     until(lambda: (containers(moving.old), moving.old.docker("volume", "ls", "-q")) == (["db running"], "data"), 60)
 
