@@ -34,6 +34,11 @@ def gtest_cases(shards: list[pathlib.Path]) -> list[Case] | None:
             for suite in suites for case in suite["testsuite"]]
 
 
+def gtest_failures_in(log: str) -> list[str]:
+    """The names of the failed tests, for a program that did not come to write its report."""
+    return re.findall(r"^\[  FAILED  \] ([^\s,]+).* \(\d+ ms\)$", log, re.MULTILINE)
+
+
 def pytest_cases(report: pathlib.Path) -> list[Case] | None:
     try:
         elements = list(xml.etree.ElementTree.parse(report).getroot().iter("testcase"))

@@ -59,7 +59,10 @@ def gtest(name: str, program: pathlib.Path, *options: str, limit: float = 1200, 
     # The end of the log, which has been shown, names the failed tests but not their assertions.
     for case in [case for case in cases or [] if case.outcome == "failed"][:5]:
         print(f"{case.name}: {case.text[:2000]}", flush=True)
-    return reports.row_of(name, code, seconds, cases)
+    row = reports.row_of(name, code, seconds, cases)
+    if cases is None:
+        row.failed += reports.gtest_failures_in(log_of(name).read_text(errors="replace"))
+    return row
 
 
 def _pytest(name: str, options: Command, limit: float, environment: Environment,

@@ -91,6 +91,13 @@ def test_a_failed_assertion_is_shown(tmp_path: pathlib.Path, capsys: pytest.Capt
     assert "S.of_0: 1 is not 2" in capsys.readouterr().out
 
 
+def test_a_program_that_ends_without_a_report_has_its_failed_tests_named(tmp_path: pathlib.Path) -> None:
+    program = tmp_path / "crashing"
+    program.write_text("#!/bin/sh\necho '[       OK ] S.good (1 ms)'\necho '[  FAILED  ] S.bad (20 ms)'\nexit 3\n")
+    program.chmod(0o755)
+    assert steps.gtest("x", program).failed == ["exit 3, no report", "S.bad"]
+
+
 def test_every_test_program_and_folder_of_tests_is_in_a_step() -> None:
     declared = re.findall(r"^dockherd_tests\((\w+)", (TESTS / "wire/CMakeLists.txt").read_text(), re.MULTILINE)
     assert sorted(declared) == sorted(run.WIRE_PROGRAMS)
