@@ -9,7 +9,6 @@
 #include "programs/volume_sync/freezer.hpp"
 #include "programs/volume_sync/holes.hpp"
 #include "programs/volume_sync/host_program.hpp"
-#include "programs/volume_sync/volume_folders.hpp"
 
 namespace dockherd::volume_sync {
 
@@ -69,7 +68,7 @@ std::string Orders::carry_out(const std::string& line) {
 
 Volumes Orders::open_volumes() const {
   Volumes volumes;
-  for (const std::string& name : volumes_) {
+  for (const auto& [name, stamps] : volumes_) {
     if (mark_of(root_.get(), name) != mark_)
       throw std::runtime_error("the volume " + name + " has been removed or replaced");
     volumes.emplace(name, open_entry(root_.get(), name + "/_data", O_DIRECTORY));
@@ -93,16 +92,29 @@ std::string Orders::send_frozen(const Words& words) {
          " flaw=" + flaw;
 }
 
+/// The agent has compared the stamps with the copies during this round. If the disk was rolled back
+/// after that, a new stamp would hide the rollback from all later comparisons.
+void Orders::stamp_round(const std::string& standby, std::int64_t moment) {
+  open_volumes();  // A new file in a volume that Docker is removing would make that fail.
+  for (const auto& [volume, at_start] : volumes_) {
+    Stamps now = stamps_of(root_.get(), volume);
+    for (const auto& [name, earlier] : at_start) {
+      if (now[name] < earlier)
+        throw std::runtime_error("the volume " + volume + " was rolled back during the round");
+    }
+    set_stamp(root_.get(), volume, standby, moment);
+  }
+}
+
 std::string Orders::on_sender(const std::string& order, const Words& words) {
   if (order == "send-pass") return text_of(sender_.send_pass(open_volumes(), Writers::run));
   if (order == "send-frozen") return send_frozen(words);
   if (order == "send-stamp") {
-    open_volumes();  // A new file in a volume that Docker is removing would make that fail.
-    for (const std::string& volume : volumes_)
-      set_stamp(root_.get(), volume, words.at(0), digits_of(words.at(1)));
+    stamp_round(words.at(0), digits_of(words.at(1)));
   } else if (order == "send-volumes") {
     mark_ = words.at(0);
-    volumes_ = from_on(words, 1);
+    volumes_.clear();
+    for (const std::string& name : from_on(words, 1)) volumes_[name] = stamps_of(root_.get(), name);
   } else if (order == "send-inventory") {
     RecordReader input(stdin);
     sender_.take_inventory(input);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <thread>
@@ -9,6 +10,7 @@
 
 #include "programs/volume_sync/sender.hpp"
 #include "programs/volume_sync/standby_copy.hpp"
+#include "programs/volume_sync/volume_folders.hpp"
 
 namespace dockherd::volume_sync {
 
@@ -26,13 +28,15 @@ class Orders {
   std::string on_copy(const std::string& order, const Words& words);
   std::string on_folders(const std::string& order, const Words& words);
   std::string send_frozen(const Words& words);
+  void stamp_round(const std::string& standby, std::int64_t moment);
   Volumes open_volumes() const;
 
   RecordWriter output_{stdout};
   Sender sender_;
   OwnedDescriptor root_;  // Of the daemon's volumes.
   std::string mark_;
-  Words volumes_, variables_;
+  std::map<std::string, Stamps> volumes_;  // By name, with the stamps at the start of the round.
+  Words variables_;
   std::optional<StandbyCopy> copy_;
   std::jthread fence_;
 };

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/statvfs.h>
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -58,21 +59,20 @@ std::string CopyState::text() const {
 StandbyCopy::StandbyCopy(const std::string& folder)
     : folder_(open_entry(AT_FDCWD, folder, O_DIRECTORY)),
       volumes_(enter_folder(folder_.get(), "volumes")),
-      journal_(enter_folder(folder_.get(), "journal")) {
-  read_state();
-}
+      journal_(enter_folder(folder_.get(), "journal")),
+      state_(read_state()) {}
 
-void StandbyCopy::read_state() {
+CopyState StandbyCopy::read_state() const {
   const std::string text = read_file(folder_.get(), "state");
-  if (text.empty()) return;
+  if (text.empty()) return {};
   std::map<std::string_view, std::string_view> values;
   for (const std::string_view word : split_at(text, " \n")) values.insert(halves_of(word, '='));
   if (digits_of(values["format"]) != copy_format)
     throw std::runtime_error("the copy is in another format: upgrade this host's agent");
-  state_ = {digits_of(values["epoch"]),     digits_of(values["moment"]),
-            digits_of(values["taken"]),     digits_of(values["size"]),
-            digits_of(values["last_pass"]), std::string(values["volumes"]),
-            values["is_closed"] == "1"};
+  return {digits_of(values["epoch"]),     digits_of(values["moment"]),
+          digits_of(values["taken"]),     digits_of(values["size"]),
+          digits_of(values["last_pass"]), std::string(values["volumes"]),
+          values["is_closed"] == "1"};
 }
 
 void StandbyCopy::write_state(CopyState state) {
@@ -97,12 +97,12 @@ void StandbyCopy::drop_round() {
   for (const std::int64_t pass : passes_in(journal_.get())) {
     if (pass > state_.last_pass) remove_entry(journal_.get(), std::to_string(pass));
   }
-  passes_ = 0;
+  passes_.clear();
 }
 
 void StandbyCopy::hold() {
   checked(::flock(volumes_.get(), LOCK_EX), "locking the copy");
-  read_state();
+  state_ = read_state();
   apply_journal();
 }
 
@@ -132,14 +132,13 @@ void StandbyCopy::receive(std::FILE* input) {
     return receive_pass(reader, volumes_.get());
   }
   try {
-    const std::string name = std::to_string(state_.last_pass + ++passes_);
+    const std::string name = std::to_string(state_.last_pass + std::ssize(passes_) + 1);
     const JournalFile stream(open_entry(journal_.get(), name, O_WRONLY | O_CREAT | O_TRUNC), "w");
     RecordReader(input, stream.get()).skip_pass();
     checked(std::fflush(stream.get()), "the journal");
-    if (std::ftell(stream.get()) == sizeof(Record)) {
-      --passes_;  // Nothing has changed.
-      return remove_entry(journal_.get(), name);
-    }
+    const off_t size = std::ftell(stream.get());
+    if (size == sizeof(Record)) return remove_entry(journal_.get(), name);  // Nothing has changed.
+    passes_[name] = size;
     checked(::fsync(::fileno(stream.get())), "the journal");
     check_room();
   } catch (const std::exception&) {
@@ -161,11 +160,23 @@ void StandbyCopy::check_room() const {
     throw std::system_error(ENOSPC, std::generic_category(), "the round");
 }
 
+/// A round has only the changes since the round before. Applied to older files, it would leave a
+/// damaged copy that counts as current. After this failure, the next sender compares all files.
+void StandbyCopy::check_not_rolled_back() const {
+  const bool has_all_passes = std::ranges::all_of(passes_, [this](const auto& pass) {
+    return status_of(journal_.get(), pass.first).value_or(Status()).st_size == pass.second;
+  });
+  if (!has_all_passes || read_state() != state_)
+    throw std::runtime_error("the copy was rolled back, as when a disk snapshot is restored");
+}
+
 void StandbyCopy::commit(CopyState round) {
   // An earlier receiver may have ended before it had synced the first passes.
   if (state_.moment == 0) checked(::syncfs(volumes_.get()), "syncing");
-  if (passes_ > 0) checked(::fsync(journal_.get()), "the journal");
-  round.last_pass = state_.last_pass + std::exchange(passes_, 0);
+  if (!passes_.empty()) checked(::fsync(journal_.get()), "the journal");
+  check_not_rolled_back();
+  round.last_pass = state_.last_pass + std::ssize(passes_);
+  passes_.clear();
   write_state(std::move(round));
   if (::flock(volumes_.get(), LOCK_EX | LOCK_NB) < 0) return;  // A backup reads the copy.
   apply_journal();

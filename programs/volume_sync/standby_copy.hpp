@@ -6,7 +6,9 @@
 //   state          see CopyState; replacing it is the commit
 #pragma once
 
+#include <sys/types.h>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "programs/volume_sync/records.hpp"
@@ -24,6 +26,7 @@ struct CopyState {
 
   /// "epoch=1 moment=…".
   std::string text() const;
+  bool operator==(const CopyState&) const = default;
 };
 
 class StandbyCopy {
@@ -35,7 +38,7 @@ class StandbyCopy {
   /// Drops a round that has broken off, and tells what the copy has.
   void begin_rounds(RecordWriter& inventory);
   void receive(std::FILE* input);
-  /// Takes epoch, moment, taken, size and volumes.
+  /// Takes epoch, moment, taken, size and volumes. Fails if the copy's disk has been rolled back.
   void commit(CopyState round);
 
   /// Completes the copy. No round changes it as long as this object lives, but they are committed.
@@ -44,15 +47,16 @@ class StandbyCopy {
   void close();
 
  private:
-  void read_state();
+  CopyState read_state() const;
   void write_state(CopyState state);
   void apply_journal();
   void drop_round();
   void check_room() const;
+  void check_not_rolled_back() const;
 
   OwnedDescriptor folder_, volumes_, journal_;
   CopyState state_;
-  std::int64_t passes_ = 0;  // Of the round under way.
+  std::map<std::string, off_t> passes_;  // The journal's files of this round, and their sizes.
 };
 
 }  // namespace dockherd::volume_sync

@@ -28,8 +28,8 @@ void set_mark(int root, const std::string& volume, const std::string& mark) {
   checked(::fsync(folder.get()), volume);
 }
 
-std::map<std::string, std::int64_t> stamps_of(int root, const std::string& volume) {
-  std::map<std::string, std::int64_t> stamps;
+Stamps stamps_of(int root, const std::string& volume) {
+  Stamps stamps;
   const std::string mark = mark_of(root, volume);
   const OwnedDescriptor folder(::openat(root, volume.c_str(), O_DIRECTORY | O_NOFOLLOW));
   if (mark.empty() || !folder.is_open()) return stamps;

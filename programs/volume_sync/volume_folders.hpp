@@ -16,10 +16,12 @@ std::string mark_of(int root, const std::string& volume);
 /// An empty mark removes it.
 void set_mark(int root, const std::string& volume, const std::string& mark);
 
+using Stamps = std::map<std::string, std::int64_t>;
+
 /// Stamps are more such files. Each has the moment of the last round that was sent to one standby,
 /// and so goes back in time with the data. Returns them by name: "stamp-STANDBY", or "stamp" for
 /// the one that applies to all standbys. Those that were written under another mark are left out.
-std::map<std::string, std::int64_t> stamps_of(int root, const std::string& volume);
+Stamps stamps_of(int root, const std::string& volume);
 /// `standby` is empty for the stamp that applies to all.
 void set_stamp(int root, const std::string& volume, const std::string& standby,
                std::int64_t moment);

@@ -16,6 +16,7 @@ class SimDisks::SimTool final : public agent::VolumeTool {
   asio::awaitable<Result<agent::ToolAnswer>> ask(std::string order) override {
     co_await travel();
     if (!works()) co_return broken();
+    if (disks_.before_order) disks_.before_order(order);
     const auto answer = obey(order);
     co_await travel();
     if (!answer || !works()) co_return broken();
@@ -82,6 +83,13 @@ class SimDisks::SimTool final : public agent::VolumeTool {
     return answer;
   }
 
+  bool was_rolled_back() {
+    const agent::ToolAnswer now = mark_of(volume_);
+    return std::ranges::any_of(stamps_at_start_.values, [&](const auto& each) {
+      return now.number(each.first) < stamps_at_start_.number(each.first);
+    });
+  }
+
   Answer obey(const std::string& order) {
     Words words;
     for (const std::string_view word : split_at(order, " ")) words.emplace_back(word);
@@ -90,7 +98,7 @@ class SimDisks::SimTool final : public agent::VolumeTool {
     if (words[0] == "mark-of") return mark_of(words[1]);
     if (words[0] == "stamp") stamps[words[1]]["stamp"] = {marks[words[1]], words[2]};
     if (words[0] == "send-stamp") {
-      if (marks[volume_] != mark_) return std::nullopt;
+      if (marks[volume_] != mark_ || was_rolled_back()) return std::nullopt;
       stamps[volume_]["stamp-" + words[1]] = {mark_, words[2]};
     }
     if (words[0] == "is-empty") return saying("is_empty", folders[words[1]].empty() ? "1" : "0");
@@ -99,7 +107,10 @@ class SimDisks::SimTool final : public agent::VolumeTool {
       if (!folders[words[2]].empty()) return std::nullopt;
       std::swap(folders[words[1]], folders[words[2]]);
     }
-    if (words[0] == "send-volumes") std::tie(mark_, volume_) = std::tie(words[1], words[2]);
+    if (words[0] == "send-volumes") {
+      std::tie(mark_, volume_) = std::tie(words[1], words[2]);
+      stamps_at_start_ = mark_of(volume_);
+    }
     if (words[0] != "send-pass" && words[0] != "send-frozen") return agent::ToolAnswer();
     if (marks[volume_] != mark_) return std::nullopt;
     const Writes& now = folders[agent::data_path(volume_)];
@@ -140,6 +151,7 @@ class SimDisks::SimTool final : public agent::VolumeTool {
   const int agent_;  // The run of its host's agent, through which it is attached to.
   bool has_ended_ = false;
   std::string mark_, volume_, copy_;
+  agent::ToolAnswer stamps_at_start_;
   Writes sent_;
   std::optional<Writes> round_;
 };

@@ -41,6 +41,7 @@ class SimDisks {
   double failure = 0;
   std::set<std::string> failing_hosts;  ///< No helper works on these.
   std::function<void(const std::string&host, const Writes&copy)> on_commit, on_close;
+  std::function<void(const std::string& order)> before_order;  ///< May be empty.
 
  private:
   class Port;

@@ -87,6 +87,19 @@ class Pair:
         return moment, contents(self.copy / "volumes" / "db")
 
 
+class Snapshot:
+    """Of a folder's files. Folders that a program has open stay the same ones, as they do in `zfs rollback`."""
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.folder, self.saved = folder, folder.with_name(folder.name + "-snapshot")
+        shutil.copytree(folder, self.saved)
+
+    def roll_back(self) -> None:
+        for file in filter(pathlib.Path.is_file, list(self.folder.rglob("*"))):
+            file.unlink()
+        shutil.copytree(self.saved, self.folder, dirs_exist_ok=True)
+
+
 @pytest.fixture
 def pair(tmp_path: pathlib.Path) -> Iterator[Pair]:
     made = Pair(tmp_path)
@@ -264,6 +277,46 @@ def test_no_stamp_is_created_in_a_volume_that_docker_is_removing(pair: Pair) -> 
     with pytest.raises(OSError, match="_data"):
         pair.sender.ask("send-stamp host2 1")
     assert not pair.volume.with_name("dockherd-stamp-host2").exists()
+
+
+@pytest.mark.parametrize("had_a_stamp", [True, False])
+def test_a_volume_that_is_rolled_back_during_a_round_keeps_its_old_stamp(pair: Pair, had_a_stamp: bool) -> None:
+    pair.begin()
+    if had_a_stamp:
+        pair.sender.ask("send-stamp host2 100")
+    snapshot, old_stamps = Snapshot(pair.volume.parent), pair.sender.ask("mark-of db")
+    pair.sender.ask("send-stamp host2 200")
+    pair.sender.ask("send-volumes ours db")
+    pair.send()
+    snapshot.roll_back()
+    with pytest.raises(OSError, match="the volume db was rolled back"):
+        pair.sender.ask("send-stamp host2 300")
+    pair.begin()
+    assert pair.sender.ask("mark-of db") == old_stamps
+
+
+@pytest.mark.parametrize("loses", ["a committed round", "a pass of this round"])
+def test_a_copy_that_is_rolled_back_takes_no_changes_until_it_is_compared_again(pair: Pair, loses: str) -> None:
+    pair.begin()
+    (pair.volume / "first").write_text("1")
+    pair.send()
+    pair.commit()
+    snapshot, old_copy = Snapshot(pair.copy), pair.completed()
+    (pair.volume / "second").write_text("2")
+    pair.send()
+    if loses == "a committed round":
+        pair.commit()
+    snapshot.roll_back()
+    (pair.volume / "third").write_text("3")
+    pair.send()
+    with pytest.raises(OSError, match="the copy was rolled back"):
+        pair.commit()
+    assert pair.completed() == old_copy
+
+    pair.begin()
+    pair.send()
+    pair.commit()
+    assert pair.completed() == (pair.moment, contents(pair.volume))
 
 
 def test_each_standby_has_its_own_stamp_and_a_new_mark_voids_them(pair: Pair) -> None:
