@@ -12,6 +12,7 @@ namespace {
 /// With more entries than this the whole file system is synced, which also writes the files of all
 /// other containers.
 constexpr std::size_t most_synced_one_by_one = 200;
+constexpr std::uint64_t records_per_progress = 16;
 
 void write_block(RecordReader& input, int file, WriteBehind& behind) {
   auto offset = input.value<off_t>();
@@ -71,9 +72,10 @@ void change_name(RecordReader& input, Record record, int root, int folder) {
 
 }  // namespace
 
-void receive_pass(RecordReader& input, int root) {
+void receive_pass(RecordReader& input, int root, const std::function<void()>& on_progress) {
   std::vector<OwnedDescriptor> entered, changed;
   WriteBehind behind;
+  std::uint64_t records = 0;
   for (auto record = input.value<Record>(); record != Record::end; record = input.value<Record>()) {
     const int current = entered.empty() ? root : entered.back().get();
     if (record == Record::block) {
@@ -89,7 +91,9 @@ void receive_pass(RecordReader& input, int root) {
     } else {
       change_name(input, record, root, current);
     }
+    if (++records % records_per_progress == 0) on_progress();
   }
+  on_progress();
   if (changed.size() > most_synced_one_by_one) {
     for (const std::string& name : names_in(root))
       checked(::syncfs(open_entry(root, name, O_DIRECTORY).get()), name);

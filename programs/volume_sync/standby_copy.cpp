@@ -17,6 +17,7 @@ namespace {
 
 /// A file of a few bytes takes a block on the disk, and about a thirtieth of that in the journal.
 constexpr off_t spare_bytes = 16 << 20, small_file_factor = 32, most_for_small_files = 256 << 20;
+constexpr const char* progress_file = "progress";
 
 /// With a large buffer: most records are smaller than two blocks of the disk.
 class JournalFile {
@@ -34,6 +35,10 @@ class JournalFile {
   std::vector<char> buffer_ = std::vector<char>(256u << 10);
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream_;
 };
+
+off_t size_of(int folder, const std::string& name) {
+  return status_of(folder, name).value_or(Status()).st_size;
+}
 
 std::set<std::int64_t> passes_in(int journal) {
   std::set<std::int64_t> passes;
@@ -125,12 +130,19 @@ void StandbyCopy::begin_rounds(RecordWriter& inventory) {
   reader.tell_inventory(inventory);
 }
 
-/// Before the first round is whole there is nothing to protect, and no journal.
+/// Before the first round is whole there is nothing to protect, and no journal. Bytes are appended
+/// to a file instead, so that its size shows whether a rollback has undone some of the round.
+void StandbyCopy::receive_directly(std::FILE* input) {
+  if (progress_ == 0) remove_entry(folder_.get(), progress_file);
+  const OwnedDescriptor progress =
+      open_entry(folder_.get(), progress_file, O_WRONLY | O_CREAT | O_APPEND);
+  RecordReader reader(input);
+  receive_pass(reader, volumes_.get(),
+               [&] { progress_ += checked(::write(progress.get(), ".", 1), "the round"); });
+}
+
 void StandbyCopy::receive(std::FILE* input) {
-  if (state_.moment == 0) {
-    RecordReader reader(input);
-    return receive_pass(reader, volumes_.get());
-  }
+  if (state_.moment == 0) return receive_directly(input);
   try {
     const std::string name = std::to_string(state_.last_pass + std::ssize(passes_) + 1);
     const JournalFile stream(open_entry(journal_.get(), name, O_WRONLY | O_CREAT | O_TRUNC), "w");
@@ -150,8 +162,7 @@ void StandbyCopy::receive(std::FILE* input) {
 /// A round that is committed must not fail while it is applied.
 void StandbyCopy::check_room() const {
   off_t journal = 0;
-  for (const std::string& name : names_in(journal_.get()))
-    journal += status_of(journal_.get(), name).value_or(Status()).st_size;
+  for (const std::string& name : names_in(journal_.get())) journal += size_of(journal_.get(), name);
   struct statvfs disk {};
   checked(::fstatvfs(folder_.get(), &disk), "statvfs");
   const off_t needed =
@@ -164,9 +175,11 @@ void StandbyCopy::check_room() const {
 /// damaged copy that counts as current. After this failure, the next sender compares all files.
 void StandbyCopy::check_not_rolled_back() const {
   const bool has_all_passes = std::ranges::all_of(passes_, [this](const auto& pass) {
-    return status_of(journal_.get(), pass.first).value_or(Status()).st_size == pass.second;
+    return size_of(journal_.get(), pass.first) == pass.second;
   });
-  if (!has_all_passes || read_state() != state_)
+  const bool has_all_progress =
+      progress_ == 0 || size_of(folder_.get(), progress_file) == progress_;
+  if (!has_all_passes || !has_all_progress || read_state() != state_)
     throw std::runtime_error("the copy was rolled back, as when a disk snapshot is restored");
 }
 
@@ -178,6 +191,7 @@ void StandbyCopy::commit(CopyState round) {
   round.last_pass = state_.last_pass + std::ssize(passes_);
   passes_.clear();
   write_state(std::move(round));
+  if (std::exchange(progress_, 0) > 0) remove_entry(folder_.get(), progress_file);
   if (::flock(volumes_.get(), LOCK_EX | LOCK_NB) < 0) return;  // A backup reads the copy.
   apply_journal();
   ::flock(volumes_.get(), LOCK_UN);

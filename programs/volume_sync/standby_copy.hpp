@@ -3,6 +3,7 @@
 //
 //   volumes/NAME   the copy of each volume
 //   journal/N      the passes that are not applied yet
+//   progress       grows while the first round is received, which has no journal
 //   state          see CopyState; replacing it is the commit
 #pragma once
 
@@ -49,6 +50,7 @@ class StandbyCopy {
  private:
   CopyState read_state() const;
   void write_state(CopyState state);
+  void receive_directly(std::FILE* input);
   void apply_journal();
   void drop_round();
   void check_room() const;
@@ -57,6 +59,7 @@ class StandbyCopy {
   OwnedDescriptor folder_, volumes_, journal_;
   CopyState state_;
   std::map<std::string, off_t> passes_;  // The journal's files of this round, and their sizes.
+  off_t progress_ = 0;                   // The size that the file `progress` must have.
 };
 
 }  // namespace dockherd::volume_sync

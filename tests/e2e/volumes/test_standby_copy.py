@@ -319,6 +319,26 @@ def test_a_copy_that_is_rolled_back_takes_no_changes_until_it_is_compared_again(
     assert pair.completed() == (pair.moment, contents(pair.volume))
 
 
+def test_a_first_copy_that_is_rolled_back_does_not_count_as_complete(pair: Pair) -> None:
+    pair.begin()
+    (pair.volume / "first").write_text("1")
+    pair.send()
+    snapshot = Snapshot(pair.copy)
+    (pair.volume / "second").write_text("2")
+    pair.send()
+    snapshot.roll_back()
+    pair.send()
+    with pytest.raises(OSError, match="the copy was rolled back"):
+        pair.commit()
+    assert pair.completed()[0] == 0
+
+    pair.begin()
+    pair.send()
+    pair.commit()
+    assert pair.completed() == (pair.moment, contents(pair.volume))
+    assert not (pair.copy / "progress").exists()
+
+
 def test_each_standby_has_its_own_stamp_and_a_new_mark_voids_them(pair: Pair) -> None:
     pair.begin()
     for order in ("stamp db 5", "send-stamp db-1.example 1000", "send-stamp host2 700", "send-stamp db-1.example 900"):
