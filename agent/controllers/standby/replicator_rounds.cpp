@@ -30,6 +30,11 @@ bool has_bounds(const VolumeGroup& group, const std::string& host) {
   return standby != nullptr && (standby->at_most != CopyMoment() || group.last_sent.contains(host));
 }
 
+/// The carrier's refusal of `copy-commit`.
+bool is_rolled_back_copy(const Error& error) {
+  return error.message.find("the copy was rolled back") != std::string::npos;
+}
+
 }  // namespace
 
 /// Later than all moments before, also when the clock has been set back.
@@ -150,7 +155,14 @@ asio::awaitable<Result<void>> Replicator::round(std::string key, std::string hos
   if (!guard_.is_ready(*group)) co_return Error(errc::declined, guard_.why_not_ready(*group));
   const auto copy = copy_of(*group, host);
   const TimePoint began = herd_.clock.now();
-  const Result<void> done = co_await send_round(group, host, *copy, bytes);
+  Result<void> done = co_await send_round(group, host, *copy, bytes);
+  // A new session compares all files. It cannot wait, because this may be the host's last round.
+  if (!done && is_rolled_back_copy(done.error())) {
+    herd_.log->warn("a standby copy was rolled back, repairing it volume={} standby={}",
+                    group->names(), host);
+    copy->session = nullptr;
+    done = co_await send_round(group, host, *copy, bytes);
+  }
   const std::string error = done ? "" : done.error().message;
   if (std::exchange(copy->report.error, error) != error && !done)
     herd_.log->warn("a round has failed volume={} standby={} error={}", group->names(), host,

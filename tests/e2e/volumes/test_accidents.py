@@ -153,33 +153,6 @@ def test_a_snapshot_from_before_the_first_round_is_noticed_by_an_agent_that_has_
         shop.until_it_serves(row)
 
 
-@pytest.mark.long  # test_standby_copy has the copy's rollback, and the simulation has the volume's: VolumeAccidents.
-def test_no_row_is_lost_when_a_copy_and_then_its_volume_are_rolled_back_in_use(tmp_path: pathlib.Path) -> None:
-    with shop_herd(2, tmp_path) as shop:
-        shop.open_on("host1")
-        agent, volume = shop.agent("host1"), shop.hosts["host1"].directory / "data" / "volumes" / "shop_rows"
-        shop.insert_and_copy()
-        processes.run(["cp", "-a", volume, tmp_path / "snapshot"])
-        (copy,) = (shop.hosts["host2"].directory / "data" / "volumes").glob("dockherd-storage-standby-*/_data")
-        old_copy = {file: file.read_bytes() for file in (copy / "state", copy / "volumes" / "shop_rows" / "rows")}
-        row = shop.insert_and_copy()
-        (copy / "state.new").unlink(missing_ok=True)  # A real rollback also removes the file of a commit that is under way.
-        for file, contents in old_copy.items():
-            file.write_bytes(contents)
-        shop.current("shop_rows")
-        assert str(row) in (copy / "volumes" / "shop_rows" / "rows").read_text().split()
-        # A real rollback is atomic. Here the stamps go first, so that no round sees the old rows with new stamps.
-        processes.run(["cp", "-a", *(tmp_path / "snapshot").glob("dockherd-*"), volume])
-        processes.run(["cp", "-a", tmp_path / "snapshot" / "_data" / "rows", volume / "_data"])
-        shop.until_doctor_says("is older than its standby")
-        until(lambda: shop.databases() == [], 30)
-        agent.stop()
-        shop.repair()
-        shop.until_doctor_says("is older than its standby")
-        shop.dockherd("failover", "-y", "shop_rows")
-        shop.until_it_serves(row)
-
-
 @pytest.mark.long  # The simulation has it: VolumeAccidents.
 def test_volumes_and_records_on_separate_disks_are_restored_separately(tmp_path: pathlib.Path) -> None:
     with shop_herd(2, tmp_path) as shop:
