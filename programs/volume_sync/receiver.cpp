@@ -12,7 +12,7 @@ namespace {
 /// With more entries than this the whole file system is synced, which also writes the files of all
 /// other containers.
 constexpr std::size_t most_synced_one_by_one = 200;
-constexpr std::uint64_t records_per_progress = 16;
+constexpr std::uint64_t records_per_progress = 64;
 
 void write_block(RecordReader& input, int file, WriteBehind& behind) {
   auto offset = input.value<off_t>();

@@ -124,25 +124,30 @@ void StandbyCopy::begin_rounds(RecordWriter& inventory) {
   drop_round();
   hold();
   ::flock(volumes_.get(), LOCK_UN);
+  if (state_.moment == 0) {
+    // The sender relies on the files that an interrupted first round has left.
+    progress_ = size_of(folder_.get(), progress_file);
+    note_progress();
+  }
   RecordWriter nowhere(nullptr);
   Sender reader(nowhere, 0);
   reader.send_pass(volumes_in(volumes_.get()), Writers::stopped);
   reader.tell_inventory(inventory);
 }
 
-/// Before the first round is whole there is nothing to protect, and no journal. Bytes are appended
-/// to a file instead, so that its size shows whether a rollback has undone some of the round.
-void StandbyCopy::receive_directly(std::FILE* input) {
-  if (progress_ == 0) remove_entry(folder_.get(), progress_file);
-  const OwnedDescriptor progress =
+/// Appends a byte to a file, whose size then shows whether a rollback has undone any of the work.
+void StandbyCopy::note_progress() {
+  const OwnedDescriptor file =
       open_entry(folder_.get(), progress_file, O_WRONLY | O_CREAT | O_APPEND);
-  RecordReader reader(input);
-  receive_pass(reader, volumes_.get(),
-               [&] { progress_ += checked(::write(progress.get(), ".", 1), "the round"); });
+  progress_ += checked(::write(file.get(), ".", 1), "the round");
 }
 
+/// Before the first round is whole there is nothing to protect, and no journal.
 void StandbyCopy::receive(std::FILE* input) {
-  if (state_.moment == 0) return receive_directly(input);
+  if (state_.moment == 0) {
+    RecordReader reader(input);
+    return receive_pass(reader, volumes_.get(), [this] { note_progress(); });
+  }
   try {
     const std::string name = std::to_string(state_.last_pass + std::ssize(passes_) + 1);
     const JournalFile stream(open_entry(journal_.get(), name, O_WRONLY | O_CREAT | O_TRUNC), "w");

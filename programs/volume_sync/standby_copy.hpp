@@ -50,7 +50,7 @@ class StandbyCopy {
  private:
   CopyState read_state() const;
   void write_state(CopyState state);
-  void receive_directly(std::FILE* input);
+  void note_progress();
   void apply_journal();
   void drop_round();
   void check_room() const;

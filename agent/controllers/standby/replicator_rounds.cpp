@@ -156,7 +156,7 @@ asio::awaitable<Result<void>> Replicator::round(std::string key, std::string hos
   const auto copy = copy_of(*group, host);
   const TimePoint began = herd_.clock.now();
   Result<void> done = co_await send_round(group, host, *copy, bytes);
-  // A new session compares all files. It cannot wait, because this may be the host's last round.
+  // A new session compares all files. Do that at once, because this may be the host's last round.
   if (!done && is_rolled_back_copy(done.error())) {
     herd_.log->warn("a standby copy was rolled back, repairing it volume={} standby={}",
                     group->names(), host);

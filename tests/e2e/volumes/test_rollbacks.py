@@ -7,7 +7,7 @@ import pytest
 from accident_herd import shop_herd
 from herdlab import processes, until
 
-pytestmark = pytest.mark.long  # The usual run has VolumeRollback in the simulation, and test_standby_copy.
+pytestmark = pytest.mark.long  # The usual run has the primary's rollback in the simulation, and the carrier's checks in test_standby_copy.
 
 
 def test_a_volume_that_is_rolled_back_while_it_is_in_use_spares_its_standby(tmp_path: pathlib.Path) -> None:

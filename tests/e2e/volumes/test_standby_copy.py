@@ -319,13 +319,16 @@ def test_a_copy_that_is_rolled_back_takes_no_changes_until_it_is_compared_again(
     assert pair.completed() == (pair.moment, contents(pair.volume))
 
 
-def test_a_first_copy_that_is_rolled_back_does_not_count_as_complete(pair: Pair) -> None:
+@pytest.mark.parametrize("is_resumed", [False, True])
+def test_a_first_copy_that_is_rolled_back_does_not_count_as_complete(pair: Pair, is_resumed: bool) -> None:
     pair.begin()
     (pair.volume / "first").write_text("1")
     pair.send()
     snapshot = Snapshot(pair.copy)
     (pair.volume / "second").write_text("2")
     pair.send()
+    if is_resumed:
+        pair.begin()
     snapshot.roll_back()
     pair.send()
     with pytest.raises(OSError, match="the copy was rolled back"):
