@@ -59,7 +59,8 @@ json standby_row(const StandbyHost& standby, const GroupSight& sight, json& prob
   row.erase("warning");
   row.erase("lacks_images");
   row.update({{"host", standby.host}, {"state", state}});
-  if (report.age < 0) row["age"] = nullptr;
+  // Scripts wait for an age, but a failover refuses a first copy until the record has it.
+  if (report.age < 0 || (sight.status && !standby.is_whole)) row["age"] = nullptr;
   return row;
 }
 

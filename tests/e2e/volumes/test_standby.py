@@ -106,6 +106,16 @@ def test_changed_labels_hold_at_once(standbys: Standbys) -> None:  # noqa: F811
     assert standbys.dockherd("volume", "label", "db", "standby=1", check=False).err.startswith("dockherd: only the labels")
 
 
+@pytest.mark.long  # Unit tests have the decision.
+def test_a_failover_accepts_a_new_standby_as_soon_as_its_age_is_listed(standbys: Standbys) -> None:  # noqa: F811
+    # The record follows the first round within a fraction of a second, so try several times.
+    for name in ("one", "two", "three", "four"):
+        standbys.write(name)
+        (host,) = until(lambda name=name: [each["host"] for each in standbys.volume(name)["standbys"] if each["age"] is not None], 60,
+                        what=f"{name} has a copy", interval=0.01)
+        assert standbys.herd.action("failover", "root", standbys.asked, name=name, dry_run=True)["to"] == host
+
+
 @pytest.mark.long  # Unit tests have the warning.
 def test_a_volume_s_label_elsewhere_gives_a_warning(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     assert "dockherd.standby has no effect" in standbys.docker("create", "--label", "dockherd.standby=1", "busybox").err

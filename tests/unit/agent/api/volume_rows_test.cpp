@@ -37,6 +37,21 @@ TEST_F(VolumeRows, a_standby_is_not_current_before_a_failover_would_take_it) {
   EXPECT_EQ(row()["standbys"][0]["state"], "copying");
 }
 
+TEST_F(VolumeRows, a_first_copy_has_no_age_until_a_failover_would_take_it) {
+  status.standbys["b"].lacks_images = true;
+  EXPECT_EQ(row()["standbys"][0]["age"], 3);
+  group.standbys[0].is_whole = false;
+  EXPECT_EQ(row()["standbys"][0]["age"], nullptr);
+}
+
+TEST_F(VolumeRows, a_lost_host_s_standby_has_the_age_that_it_reports) {
+  group.standbys[0].is_whole = false;
+  const KnownGroup known{group, nullptr, group.policy(), true};
+  json made;
+  add_group_to_row(made, "db", {known, std::nullopt, {{"b", {{1, 5}, 7, 0, {"db"}}}}});
+  EXPECT_EQ(made["standbys"][0]["age"], 7);
+}
+
 TEST_F(VolumeRows, backup_labels_that_do_not_hold_are_a_problem) {
   group.volumes["log"].policy = {{"dockherd.backup", "@daily"}};
   EXPECT_EQ(row()["problems"], json::array());
