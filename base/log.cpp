@@ -58,7 +58,7 @@ class PriorityFlag final : public spdlog::custom_flag_formatter {
 /// since.
 bool goes_to_journal() {
   const char* stream = std::getenv("JOURNAL_STREAM");
-  struct stat found {};
+  struct stat found{};
   if (stream == nullptr || ::fstat(STDERR_FILENO, &found) != 0) return false;
   return std::to_string(found.st_dev) + ":" + std::to_string(found.st_ino) == stream;
 }

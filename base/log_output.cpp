@@ -71,7 +71,7 @@ void LogOutput::finish(std::chrono::milliseconds longest) {
 /// The stream may be shared with other programs, such as a shell. It is opened again, because
 /// making it non-blocking would do so for them, too.
 void LogOutput::look_at_descriptor() {
-  struct stat found {};
+  struct stat found{};
   if (::fstat(descriptor_, &found) != 0) return;
   if (found.st_dev == device_ && found.st_ino == inode_) return;
   forget_opened();

@@ -5,9 +5,9 @@
 namespace dockherd {
 
 std::optional<SocketFile> socket_file_at(const std::string& path) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode)) return std::nullopt;
-    // Not st_ctim: dockerd sets its socket's group after creating it.
+  // Not st_ctim: dockerd sets its socket's group after creating it.
 #ifdef __APPLE__
   const timespec modified = found.st_mtimespec;
 #else

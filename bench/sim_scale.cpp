@@ -138,8 +138,8 @@ double Run::until(TimePoint since, const std::function<bool()>& reached, Duratio
 double Run::until_whole(TimePoint since) {
   until(since, [this] { return herd_.whole(); });
   // Dear to ask: looked at only once all see all.
-  const double taken = until(
-      since, [this] { return herd_.exactly_whole() && herd_.directories_are_right(); }, 20ms);
+  const double taken =
+      until(since, [this] { return herd_.exactly_whole() && herd_.directories_are_right(); }, 20ms);
   if (!std::isfinite(taken)) {
     std::fprintf(stderr, "  wrong: %s\n", herd_.wrong_in_directories().c_str());
   }
@@ -196,8 +196,7 @@ void Run::change_containers() {
     const auto made = host.daemon().create(name, "busybox", herd_.wall_now());
     herd_.time.touch(host.process().context());
     const auto shown = [&](bool there) {
-      return until(
-          herd_.time.now(), [&] { return herd_.all_know(*made, there); }, 1ms);
+      return until(herd_.time.now(), [&] { return herd_.all_know(*made, there); }, 1ms);
     };
     slowest = std::max(slowest, shown(true));
     herd_.time.run_for(random_.between(0ms, 100ms));

@@ -22,7 +22,7 @@ struct TimeOption {
   std::string_view key;
   std::int64_t low_ms;
   std::int64_t high_ms;
-  milliseconds NodeOptions::*option;
+  milliseconds NodeOptions::* option;
   std::string_view said;  ///< Text before its value in times_text(); empty: it has its own line.
 };
 

@@ -190,7 +190,7 @@ Result<void> resolve_users(const ConfFile& conf, AgentConfig& config) {
 
 /// Notes a foreign owner of a file, who can read and write it whatever its mode.
 void note_owner(const std::filesystem::path& file, AgentConfig& config) {
-  struct stat found {};
+  struct stat found{};
   const bool known = ::stat(file.c_str(), &found) == 0;
   if (!known || found.st_uid == 0 || found.st_uid == ::geteuid()) return;
   const passwd* const owner = ::getpwuid(found.st_uid);

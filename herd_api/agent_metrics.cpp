@@ -61,7 +61,7 @@ void add_host(MetricsText& text, const HerdFigures& figures) {
                 "Memory that this host's containers asked for.",
                 static_cast<double>(figures.reserved.memory_bytes));
   const auto add_disk = [&](std::string_view name, std::string_view help,
-                            std::int64_t DiskFigures::*value) {
+                            std::int64_t DiskFigures::* value) {
     text.begin(name, gauge, help);
     if (const auto& disk = figures.node.disk) text.add({}, static_cast<double>((*disk).*value));
   };

@@ -104,7 +104,7 @@ constexpr std::array<ContainerMetric, 8> metrics{{
 }};
 
 void add_network(MetricsText& text, const std::vector<Labelled>& containers, std::string_view name,
-                 std::string_view help, std::uint64_t ContainerStats::Network::*bytes) {
+                 std::string_view help, std::uint64_t ContainerStats::Network::* bytes) {
   text.begin(name, counter, help);
   for (const Labelled& container : containers) {
     for (const ContainerStats::Network& network : container.reading->stats.networks) {

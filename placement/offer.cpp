@@ -11,7 +11,7 @@ namespace dockherd::placement {
 namespace {
 
 struct OfferedKind {
-  std::int64_t Resources::*amount;
+  std::int64_t Resources::* amount;
   double unit;
   const char* name;
   const char* option;

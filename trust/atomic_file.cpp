@@ -30,7 +30,7 @@ OpenFile::~OpenFile() {
 }
 
 bool replace_file(const std::filesystem::path& file, std::string_view text) {
-  struct stat before {};
+  struct stat before{};
   const bool is_new = ::stat(file.c_str(), &before) != 0;
   const mode_t mode = is_new ? S_IRUSR | S_IWUSR : before.st_mode & 0777;
   const std::string next = file.string() + ".new";

@@ -94,7 +94,7 @@ Result<void> trust_authority(SSL_CTX* context, const CertificateFiles& files,
 
 void note_weaknesses(SSL_CTX* context, const CertificateFiles& files, const KeyNames& names,
                      std::vector<std::string>& notes) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(files.key.c_str(), &found) == 0 && (found.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
     notes.push_back(std::string(names.key) + ": " + files.key.string() +
                     " is readable by other users: chmod 600 is advised");

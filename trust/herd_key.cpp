@@ -21,7 +21,7 @@ namespace {
 
 /// Whoever can read the key controls the herd: like ssh, refuse a file that others may read.
 Result<void> check_private(const std::filesystem::path& file) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(file.c_str(), &found) != 0) {
     return unusable_key_file(file, "cannot be read: " + std::generic_category().message(errno) +
                                        "; \"dockherd keygen FILE\" makes one");

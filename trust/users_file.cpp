@@ -41,8 +41,7 @@ bool is_hash(std::string_view text) {
 
 /// Such times are compared as text.
 bool is_token_time(std::string text) {
-  std::ranges::replace_if(
-      text, [](char letter) { return letter >= '0' && letter <= '9'; }, '0');
+  std::ranges::replace_if(text, [](char letter) { return letter >= '0' && letter <= '9'; }, '0');
   return text == "0000-00-00T00:00:00Z";
 }
 
@@ -187,7 +186,7 @@ Result<Users> parse_users(std::string_view text) {
 
 Result<Users> read_users_file(const std::filesystem::path& file) {
   const OpenFile opened(file.string(), O_RDONLY);
-  struct stat found {};
+  struct stat found{};
   if (opened.get() < 0 || ::fstat(opened.get(), &found) != 0) {
     const bool missing = errno == ENOENT;
     return unusable_users(

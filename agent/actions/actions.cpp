@@ -191,9 +191,7 @@ const ActionEntry* find_entry(std::span<const ActionEntry> actions, std::string_
 bool set_user(Action& action, const trust::Principal& user) {
   return std::visit(
       [&user](auto& known) {
-        constexpr bool has_user = requires {
-          known.user.reset();
-        };
+        constexpr bool has_user = requires { known.user.reset(); };
         if constexpr (has_user) known.user = user;
         return has_user;
       },

@@ -29,8 +29,7 @@ HostReporter::HostReporter(Herd& herd, const HostService& hosts, const ProblemBo
       address_hook_(address_hook),
       connections_(connections),
       programs_(programs) {
-  loop.add(
-      "host report", [this] { return send_if_changed(); }, report_interval);
+  loop.add("host report", [this] { return send_if_changed(); }, report_interval);
   herd.events.on_notice(topic_host_report, [this](const NodeId& from, const std::string& notice) {
     return take(from, json_or_null(notice));
   });

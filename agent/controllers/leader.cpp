@@ -15,8 +15,7 @@ constexpr std::chrono::seconds catch_up_interval{2}, removal_retry_interval{5};
 Leader::Leader(Herd& herd, Store& store, ControlLoop& loop)
     : herd_(herd), store_(store), loop_(loop) {
   watch_records("records", [this] { repair_records(); });
-  loop.add(
-      "own replicas", [this] { return catch_up(); }, records_known_after);
+  loop.add("own replicas", [this] { return catch_up(); }, records_known_after);
 }
 
 std::string Leader::host() const {
@@ -49,8 +48,7 @@ void Leader::rewrite(const Record& record) {
     return;
   if (loop_.running() < most_rewrites_at_once && loop_.is_free(key) &&
       store_.awaited_hosts(record).empty())
-    loop_.begin(key, store_.try_change(
-                         key, [](json&) { return Result<void>(); }, false));
+    loop_.begin(key, store_.try_change(key, [](json&) { return Result<void>(); }, false));
 }
 
 bool Leader::is_sure_of(const Record& record) {

@@ -21,7 +21,7 @@ constexpr std::int64_t gibibyte = std::int64_t{1} << 30;
 using HostGroups = std::map<std::string, std::vector<std::string>>;
 
 /// Leaves out the hosts that do not report the value, unless `keeps_empty` and they could.
-HostGroups group_hosts(const HealthByHost& reports, std::string HostHealth::*value,
+HostGroups group_hosts(const HealthByHost& reports, std::string HostHealth::* value,
                        bool keeps_empty = false) {
   HostGroups groups;
   for (const auto& [host, report] : reports) {

@@ -43,7 +43,7 @@ std::optional<MachineLoad> machine_load_in(const std::string& stat, const std::s
 }
 
 std::optional<DiskSpace> LinuxMachine::disk_space(const std::string& path) const {
-  struct statvfs disk {};
+  struct statvfs disk{};
   if (path.empty() || ::statvfs(path.c_str(), &disk) != 0) return std::nullopt;
   return DiskSpace{static_cast<std::int64_t>(disk.f_blocks * disk.f_frsize),
                    static_cast<std::int64_t>(disk.f_bavail * disk.f_frsize),

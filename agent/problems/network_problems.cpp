@@ -73,7 +73,7 @@ void check_served_ports(const HostHealth& report, Survey& survey) {
 }
 
 std::vector<std::string> reported_by_any(const HealthByHost& reports,
-                                         std::vector<std::string> HostHealth::*list) {
+                                         std::vector<std::string> HostHealth::* list) {
   std::set<std::string> all;
   for (const auto& [host, report] : reports)
     all.insert((report.*list).begin(), (report.*list).end());

@@ -76,8 +76,7 @@ std::string fitted(const std::string& text, std::size_t limit, std::string (*esc
 
 /// For a header of HTTP or mail. A "?" could begin an encoded word.
 std::string header_text(std::string text) {
-  std::ranges::replace_if(
-      text, [](char c) { return c < ' ' || c > '~' || c == '?'; }, '_');
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~' || c == '?'; }, '_');
   return shortened(text, max_title_bytes);
 }
 

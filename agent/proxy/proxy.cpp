@@ -220,8 +220,7 @@ asio::awaitable<void> Proxy::replace_program() {
   save();
   write_held_log();
   InheritedSockets::prepare_exec();
-  struct sigaction ignore {
-  }, before{};
+  struct sigaction ignore{}, before{};
   ignore.sa_handler = SIG_IGN;  // Until the next program can take it.
   ::sigaction(SIGHUP, &ignore, &before);
   ::execl(program_.c_str(), program_.c_str(), "proxy", "--socket", paths_.socket.c_str(),

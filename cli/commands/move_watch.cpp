@@ -43,8 +43,8 @@ std::string move_note(const json& move) {
   if (state == "planned") {
     notes.push_back(text_member(move, "image"));
     notes.push_back(text_member(move, "kind") == "volume" ? "a volume that no container mounts"
-                    : stops.empty()                       ? "not interrupted"
-                                                          : "is stopped for " +
+                    : stops.empty() ? "not interrupted"
+                                    : "is stopped for " +
                                           about_seconds(move, "standstill_seconds") + ": " + stops);
     if (number_member(move, "total_bytes") > 0)
       notes.push_back(member_as_bytes(move, "total_bytes") + " to copy");

@@ -14,7 +14,7 @@ void note_signal(int number) {
 
 InterruptWatch::InterruptWatch() {
   came = 0;
-  struct sigaction noted {};
+  struct sigaction noted{};
   noted.sa_handler = &note_signal;
   // The handler runs only once: a second Ctrl-C ends the program, whatever it does.
   noted.sa_flags = static_cast<int>(SA_RESETHAND);

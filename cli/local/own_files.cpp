@@ -83,7 +83,7 @@ std::string open_to_others(const NamedFile& file, mode_t mode) {
 /// Checks the modes of the file and of its folder.
 Findings check_file(const NamedFile& file, const std::string& user) {
   const std::string path = file.path.string();
-  struct stat found {};
+  struct stat found{};
   if (::stat(path.c_str(), &found) != 0) {
     return errno == ENOENT ? Findings{missing(file)} : Findings();
   }

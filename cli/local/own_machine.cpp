@@ -29,7 +29,7 @@ std::string own_daemon() {
 
 /// Whether the agent may use the socket, too: we may have more rights than the agent.
 Findings check_agents_access(const std::string& socket) {
-  struct stat found {};
+  struct stat found{};
   if (::stat(socket.c_str(), &found) != 0) return {};
   const group* const owner = ::getgrgid(found.st_gid);
   const std::string name = owner == nullptr ? std::to_string(found.st_gid) : owner->gr_name;

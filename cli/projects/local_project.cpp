@@ -47,7 +47,7 @@ Result<std::string> read_bytes(const Path& file, std::size_t& room) {
 /// Links are followed at the top only, as by a bind mount. Sockets and devices are left out.
 Result<void> read_tree(const Path& path, const std::string& name, model::BundledFiles& files,
                        std::size_t& room) {
-  struct stat status {};
+  struct stat status{};
   if ((name.empty() ? ::stat(path.c_str(), &status) : ::lstat(path.c_str(), &status)) != 0)
     return errno == ENOENT ? Result<void>() : unreadable(path, std::strerror(errno));
   if (files.size() >= most_local_files) return Error(errc::too_large, "");

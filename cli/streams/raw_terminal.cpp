@@ -28,7 +28,7 @@ void restore_and_end(int number) {
 
 RawTerminal::RawTerminal() {
   ::tcgetattr(STDIN_FILENO, &terminal_before);
-  struct sigaction restoring {};
+  struct sigaction restoring{};
   restoring.sa_handler = &restore_and_end;
   for (std::size_t i = 0; i < std::size(ending_signals); ++i) {
     ::sigaction(ending_signals[i], &restoring, &actions_before[i]);

@@ -18,11 +18,7 @@ constexpr std::size_t longest_project_part = 63, name_mark_digits = 8;
 
 std::string with_plain_letters(std::string text) {
   std::ranges::replace_if(
-      text,
-      [](char letter) {
-        return !is_alphanumeric({&letter, 1}, "_-");
-      },
-      '-');
+      text, [](char letter) { return !is_alphanumeric({&letter, 1}, "_-"); }, '-');
   return text;
 }
 

@@ -191,7 +191,7 @@ asio::awaitable<Result<placement::FilterOutcome>> HostFinder::check(
 
 /// Takes out the hosts whose daemons or agents would ignore a part of the body.
 void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
-  const auto require = [&](bool HerdNode::*ability, const std::string& what) {
+  const auto require = [&](bool HerdNode::* ability, const std::string& what) {
     for (const HerdNode& node : context_.herd.nodes()) {
       if (node.*ability || std::erase(choice.eligible, node.view.id) == 0) continue;
       std::erase(choice.preferred, node.view.id);

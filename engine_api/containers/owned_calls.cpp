@@ -82,7 +82,7 @@ asio::awaitable<void> ContainerCalls::pass_checked_body(ApiRequest& request, std
 asio::awaitable<bool> ContainerCalls::is_own(const ApiRequest& request, FoundContainer container) {
   if (container.node.self) {
     const auto owner = co_await container_owner(context_, container.id);
-    co_return owner&&* owner == request.only_of;
+    co_return owner && *owner == request.only_of;
   }
   NodeCall look("GET", "/containers/" + container.id + "/json");
   look.in_name_of = request.exchange.caller().principal;

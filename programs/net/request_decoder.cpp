@@ -170,9 +170,8 @@ Result<NetRequest> read_name_redirects(Words& words) {
     return address;
   };
   // The members of a braced list are read in their order.
-  return words.done(RedirectNames{words.all<NameRedirect>([&next] {
-    return NameRedirect{next(), next(), next()};
-  })});
+  return words.done(RedirectNames{
+      words.all<NameRedirect>([&next] { return NameRedirect{next(), next(), next()}; })});
 }
 
 /// A word that ends in "=" is a virtual address, and those after it are its targets.

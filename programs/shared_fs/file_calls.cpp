@@ -40,7 +40,7 @@ std::string attributes_of(const struct stat& is) {
 /// Returns 1 for a file that has another name by now.
 std::int64_t tell_attributes(const char* path, std::int64_t handle, std::string& reply,
                              std::string& found) {
-  struct stat is {};
+  struct stat is{};
   const OwnedDescriptor file =
       handle == 0 ? OwnedDescriptor() : open_by_handle(path, handle, O_RDONLY, found);
   if (handle == 0 ? ::lstat(path, &is) < 0 : !file.is_open() || ::fstat(file.get(), &is) < 0)
@@ -56,7 +56,7 @@ std::int64_t tell_entries(const std::string& path, std::string& reply,
   DIR* folder = ::opendir(path.c_str());
   if (folder == nullptr) return -1;
   while (const dirent* entry = ::readdir(folder)) {
-    struct stat is {};
+    struct stat is{};
     if (before_reading) before_reading(path_in(path, entry->d_name));
     if (before_reading && ::fstatat(::dirfd(folder), entry->d_name, &is, AT_SYMLINK_NOFOLLOW) < 0)
       continue;
@@ -69,7 +69,7 @@ std::int64_t tell_entries(const std::string& path, std::string& reply,
 }
 
 std::int64_t answer_space(std::string& reply) {
-  struct statvfs is {};
+  struct statvfs is{};
   if (::statvfs("/", &is) < 0) return -1;
   reply =
       bytes_of(Numbers{wide(is.f_frsize), wide(is.f_blocks), wide(is.f_bfree), wide(is.f_bavail)});
@@ -78,7 +78,7 @@ std::int64_t answer_space(std::string& reply) {
 
 /// What was just made becomes the caller's. A group that it has got from its folder stays.
 int give_to_caller(int made, const char* path, const CallHead& head) {
-  struct stat is {};
+  struct stat is{};
   if (made < 0 || ::lstat(path, &is) < 0) return -1;
   return ::lchown(path, head.user, is.st_gid == 0 ? head.group : is.st_gid);
 }

@@ -198,7 +198,7 @@ void list_folder(fuse_req_t kernels, fuse_ino_t id, std::size_t size, off_t offs
   std::size_t used = 0;
   for (auto next = static_cast<std::size_t>(offset); next < folder.entries.size(); ++next) {
     const auto& [name, entry] = *folder.entries[next];
-    struct stat status {};
+    struct stat status{};
     status.st_ino = static_cast<ino_t>(entry.inode);
     status.st_mode = static_cast<mode_t>(entry.mode);
     const std::size_t length = ::fuse_add_direntry(kernels, &bytes[used], size - used, name.c_str(),
@@ -213,7 +213,7 @@ void tell_space(fuse_req_t kernels, fuse_ino_t) {
   const Reply reply = Request(kernels).ask(Call::space, "/");
   std::array<std::uint64_t, 4> numbers{};
   reply.data.copy(reinterpret_cast<char*>(numbers.data()), sizeof numbers);
-  struct statvfs space {};
+  struct statvfs space{};
   std::tie(space.f_bsize, space.f_blocks, space.f_bfree, space.f_bavail) = std::tuple_cat(numbers);
   space.f_namemax = NAME_MAX;
   reply.result < 0 ? ::fuse_reply_err(kernels, error_of(reply))

@@ -54,7 +54,7 @@ std::string search_for(const std::string& former, std::int64_t handle) {
 }  // namespace
 
 std::int64_t handle_of(int descriptor, bool is_for_writing) {
-  struct stat is {};
+  struct stat is{};
   if (::fstat(descriptor, &is) < 0) return -1;
   long generation = 0;  // It stays 0 on file systems that have none.
   ::ioctl(descriptor, FS_IOC_GETVERSION, &generation);

@@ -47,7 +47,7 @@ constexpr int read_ahead_kib = 4'096;
 /// FUSE itself cannot ask for more than 128 KiB, with which a reader waits for each round trip. The
 /// container's /sys is read-only. Without this the files are only slower.
 void raise_read_ahead(const std::string& point) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(point.c_str(), &status) < 0) return;  // It returns when the mount has been set up.
   const std::string setting = "/sys/class/bdi/" + std::to_string(major(status.st_dev)) + ":" +
                               std::to_string(minor(status.st_dev)) + "/read_ahead_kb";
@@ -70,7 +70,7 @@ void mount_files(const std::string& folder, Client& client) {
   ::sigemptyset(&endings);
   for (const int each : {SIGTERM, SIGCHLD}) ::sigaddset(&endings, each);
   ::sigprocmask(SIG_BLOCK, &endings, nullptr);
-  struct sigaction only_at_its_end {};
+  struct sigaction only_at_its_end{};
   only_at_its_end.sa_flags = SA_NOCLDSTOP;
   ::sigaction(SIGCHLD, &only_at_its_end, nullptr);
   const int device = checked(::open("/dev/fuse", O_RDWR), "/dev/fuse");

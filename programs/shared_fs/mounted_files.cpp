@@ -20,7 +20,7 @@ void set(Field& field, std::int64_t value) {
 }
 
 struct stat status_of(const Attributes& told) {
-  struct stat status {};
+  struct stat status{};
   set(status.st_ino, told.inode);
   set(status.st_mode, told.mode);
   set(status.st_nlink, told.links);

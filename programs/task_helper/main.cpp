@@ -46,7 +46,7 @@ std::string drain(std::int64_t milliseconds) {
 
 /// Closes the folder to the host's other users, and fails unless it is in memory.
 std::string guard(const char* folder) {
-  struct statfs file_system {};
+  struct statfs file_system{};
   if (::statfs(folder, &file_system) < 0 || ::chmod(folder, S_IRWXU) < 0)
     return std::strerror(errno);
   return file_system.f_type == TMPFS_MAGIC || file_system.f_type == RAMFS_MAGIC

@@ -9,7 +9,6 @@ namespace dockherd::volume_sync {
 
 /// Returns at the end of the pass, when all of it is on the disk. It may have been applied in part
 /// before. `on_progress` is called after every few records, and after the last one.
-void receive_pass(
-    RecordReader& input, int root, const std::function<void()>& on_progress = [] {});
+void receive_pass(RecordReader& input, int root, const std::function<void()>& on_progress = [] {});
 
 }  // namespace dockherd::volume_sync

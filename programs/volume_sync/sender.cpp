@@ -43,7 +43,7 @@ std::uint64_t share_of_size(const Status& status) {
 /// These set a file's times on a write to a mapped page, too. On others all files are read in each
 /// pass.
 bool has_exact_times(int folder) {
-  struct statfs mount {};
+  struct statfs mount{};
   checked(::fstatfs(folder, &mount), "statfs");
   const auto type = static_cast<std::uint32_t>(mount.f_type);
   return type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC;

@@ -168,7 +168,7 @@ void StandbyCopy::receive(std::FILE* input) {
 void StandbyCopy::check_room() const {
   off_t journal = 0;
   for (const std::string& name : names_in(journal_.get())) journal += size_of(journal_.get(), name);
-  struct statvfs disk {};
+  struct statvfs disk{};
   checked(::fstatvfs(folder_.get(), &disk), "statvfs");
   const off_t needed =
       spare_bytes + journal + std::min(journal * small_file_factor, most_for_small_files);

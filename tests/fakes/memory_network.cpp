@@ -169,8 +169,7 @@ void MemoryNetwork::healed(const LinkPointer& link, bool forth) {
         Touches::none);
   }
   const Duration pause = draw(0ms, link->established ? Duration(400ms) : slowest_redial);
-  time_.after(
-      pause, [this, link] { look_after_heal(link); }, Touches::none);
+  time_.after(pause, [this, link] { look_after_heal(link); }, Touches::none);
 }
 
 void MemoryNetwork::look_after_heal(const LinkPointer& link) {
@@ -267,8 +266,7 @@ void MemoryNetwork::source_ended(const LinkPointer& link) {
     const MailboxPointer target = link->target.lock();
     if (!target || !target->open) return;
     if (is_cut(link->owner->host, link->to)) {
-      time_.after(
-          500ms, [this, link] { source_ended(link); }, Touches::none);
+      time_.after(500ms, [this, link] { source_ended(link); }, Touches::none);
       return;
     }
     const bool taken_over = target->inbound[link->owner->self].lock() != link;
@@ -295,16 +293,14 @@ void MemoryNetwork::dial(const LinkPointer& link) {
   const Host from = link->owner->host;
   if (is_cut(from, link->to) || is_cut(link->to, from)) return;  // heal() dials again.
   const Duration round_trip = latency(from, link->to) + latency(link->to, from);
-  time_.after(
-      round_trip, [this, link] { establish(link); }, Touches::none);
+  time_.after(round_trip, [this, link] { establish(link); }, Touches::none);
 }
 
 void MemoryNetwork::establish(const LinkPointer& link) {
   if (link->dead() || link->established) return;
   const auto found = mailboxes_.find(link->endpoint);
   if (found == mailboxes_.end()) {
-    time_.after(
-        100ms, [this, link] { dial(link); }, Touches::none);  // Refused.
+    time_.after(100ms, [this, link] { dial(link); }, Touches::none);  // Refused.
     return;
   }
   link->established = true;

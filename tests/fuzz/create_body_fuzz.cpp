@@ -107,15 +107,13 @@ bool Allowed::is_mount(const json& mount) const {
   });
   const bool plain = all(mount, "VolumeOptions", [](const json& options) {
     return all(options, "DriverConfig", [](const json& driver) {
-      return all(driver, "Options", is_empty) && all(driver, "Name", [](const json& name) {
-               return is_text_of(name, {"", "local"});
-             });
+      return all(driver, "Options", is_empty) &&
+             all(driver, "Name", [](const json& name) { return is_text_of(name, {"", "local"}); });
     });
   });
   return plain && !members(mount, "Type").empty() && (!is_bind || may_have) &&
-         all(mount, "Type", [](const json& type) {
-           return is_text_of(type, {"bind", "volume", "tmpfs"});
-         });
+         all(mount, "Type",
+             [](const json& type) { return is_text_of(type, {"bind", "volume", "tmpfs"}); });
 }
 
 /// Nothing of the host but that directory.
@@ -143,14 +141,9 @@ bool Allowed::is_host_config(const json& host) const {
   const auto nothing = [](const json&) { return false; };
   return each(host, "SecurityOpt", no_option) && all(host, "LogConfig", is_plain_log) &&
          all(host, "MaskedPaths", nothing) && all(host, "ReadonlyPaths", nothing) &&
-         all(host, "Runtime",
-             [](const json& name) {
-               return is_text_of(name, {"", "runc"});
-             }) &&
+         all(host, "Runtime", [](const json& name) { return is_text_of(name, {"", "runc"}); }) &&
          all(host, "VolumeDriver",
-             [](const json& name) {
-               return is_text_of(name, {"", "local"});
-             }) &&
+             [](const json& name) { return is_text_of(name, {"", "local"}); }) &&
          each(host, "Binds", [this](const json& bind) { return is_bind(bind); }) &&
          each(host, "Mounts", [this](const json& mount) { return is_mount(mount); });
 }

@@ -217,8 +217,7 @@ void ServiceSimulation::wait_for(const std::string& phase, const std::function<C
 void ServiceSimulation::check_side(const std::string& phase, const Hosts& side,
                                    const ServiceCopies& before) {
   if (acts(side)) {
-    wait_for(
-        phase, [&] { return check_runs_once(services_, copies(side)); }, until_moved_in_doubt);
+    wait_for(phase, [&] { return check_runs_once(services_, copies(side)); }, until_moved_in_doubt);
     for (const ServiceCopy& copy : copies(side)) {
       if (copy.running && !copy.supersedes.empty()) ++result_.moved;
     }

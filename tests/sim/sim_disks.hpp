@@ -40,7 +40,7 @@ class SimDisks {
   std::map<std::string, SimDisk> of;  ///< By hostname.
   double failure = 0;
   std::set<std::string> failing_hosts;  ///< No helper works on these.
-  std::function<void(const std::string&host, const Writes&copy)> on_commit, on_close;
+  std::function<void(const std::string& host, const Writes& copy)> on_commit, on_close;
   std::function<void(const std::string& order)> before_order;  ///< May be empty.
 
  private:

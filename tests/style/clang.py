@@ -127,5 +127,5 @@ def tidy_all(all_units: Iterable[Unit]) -> str:
 
 
 def format_differences(paths: Iterable[pathlib.Path]) -> str:
-    result = _run("clang-format-14", "--dry-run", "-Werror", *paths)
+    result = _run("clang-format-22", "--dry-run", "-Werror", *paths)
     return result.stderr if result.returncode != 0 else ""

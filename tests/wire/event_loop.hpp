@@ -29,8 +29,7 @@ inline bool run_until(asio::io_context& loop, const std::function<bool()>& happe
 }
 
 inline void run_for(asio::io_context& loop, std::chrono::milliseconds time) {
-  run_until(
-      loop, [] { return false; }, time);
+  run_until(loop, [] { return false; }, time);
 }
 
 inline NodeId test_node(std::uint8_t last) {

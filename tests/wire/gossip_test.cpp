@@ -157,8 +157,7 @@ TEST_F(Gossip, agents_on_two_linked_zgossip_seeds_see_each_other) {
     one.connect("tcp://" + local(port_two));
     const Agent first(loop, 1, client_of({local(port_one)}));
     const Agent second(loop, 2, client_of({local(port_two)}));
-    both = run_until(
-        loop, [&] { return first.saw(second) && second.saw(first); }, seconds(10));
+    both = run_until(loop, [&] { return first.saw(second) && second.saw(first); }, seconds(10));
   }
   EXPECT_TRUE(both);
 }

@@ -275,8 +275,7 @@ TEST_F(Transports, a_full_link_resumes_when_the_peer_reads_again) {
     }
     reader_ended = true;
   });
-  EXPECT_TRUE(run_until(
-      loop, [&] { return reader_ended.load(); }, std::chrono::seconds(60)));
+  EXPECT_TRUE(run_until(loop, [&] { return reader_ended.load(); }, std::chrono::seconds(60)));
   reader.join();
   EXPECT_EQ(received, messages);
   EXPECT_TRUE(one.listener.closed.empty());
@@ -291,8 +290,7 @@ TEST_F(Transports, a_full_link_resumes_when_the_peer_reads_again) {
   const std::string endpoint = node.transport->endpoint();
   bool told = write(to_parent, endpoint.data(), endpoint.size()) > 0;
   node.listener.then = [&](const NodeId&) { told = told && write(to_parent, "!", 1) == 1; };
-  run_until(
-      loop, [&] { return !told; }, std::chrono::seconds(60));
+  run_until(loop, [&] { return !told; }, std::chrono::seconds(60));
   _exit(1);
 }
 

@@ -89,9 +89,8 @@ TEST(JsonReader, lists_are_bounded_and_hold_strings_only) {
 
 TEST(JsonReader, an_unknown_key_is_named_with_the_nearest_known_one) {
   const std::string text = R"({"docker":{"instnces":1}})";
-  const std::string error = error_of_reading(text, [](auto& reader) {
-    reader.object("docker").only({"image", "instances"});
-  });
+  const std::string error = error_of_reading(
+      text, [](auto& reader) { reader.object("docker").only({"image", "instances"}); });
   EXPECT_THAT(error, testing::StartsWith("docker.instnces: "));
   EXPECT_THAT(error, testing::HasSubstr("did you mean \"instances\"?"));
   const json document = *parse_json(text);

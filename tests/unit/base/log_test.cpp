@@ -45,7 +45,7 @@ TEST_F(Logging, text_has_level_name_and_message) {
 
 TEST_F(Logging, the_journal_gets_priorities_and_no_second_time) {
   ::testing::internal::CaptureStderr();
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(::fstat(STDERR_FILENO, &found), 0);
   const std::string stream = std::to_string(found.st_dev) + ":" + std::to_string(found.st_ino);
   ::setenv("JOURNAL_STREAM", stream.c_str(), 1);

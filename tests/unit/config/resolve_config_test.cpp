@@ -28,7 +28,7 @@ Result<AgentConfig> merged(const Input& input) {
                       parse_cluster_file(input.cluster, "cluster.yaml").value(), input.environment);
 }
 
-AgentFlags with(std::optional<std::string> AgentFlags::*flag, const std::string& value) {
+AgentFlags with(std::optional<std::string> AgentFlags::* flag, const std::string& value) {
   AgentFlags flags;
   flags.*flag = value;
   return flags;

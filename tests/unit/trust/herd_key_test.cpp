@@ -64,7 +64,7 @@ TEST_F(HerdKeyFile, it_may_have_been_saved_again_by_an_editor) {
 
 TEST_F(HerdKeyFile, the_file_is_for_its_owner_alone_and_is_a_zcert) {
   ASSERT_TRUE(HerdKey::generate().save(file_));
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(::stat(file_.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777, 0600u);
   EXPECT_NE(text().find("secret-key = \""), std::string::npos) << text();

@@ -32,7 +32,7 @@ class UsersOnDisk : public testing::Test {
 
   void write(const std::string& text) const { std::ofstream(file_) << text; }
   mode_t mode() const {
-    struct stat found {};
+    struct stat found{};
     ::stat(file_.c_str(), &found);
     return found.st_mode & 0777;
   }

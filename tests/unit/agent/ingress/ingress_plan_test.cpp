@@ -277,8 +277,7 @@ TEST_F(IngressPlanTest, beyond_the_limit_of_routes_those_of_admins_come_first) {
   admins.web = {"www.example.com/"};
   put(second, {bobs, admins});
   RouteViews views;
-  plan_ingress(
-      table, self, [](const std::string&) { return true; }, 7483, &views);
+  plan_ingress(table, self, [](const std::string&) { return true; }, 7483, &views);
   EXPECT_EQ(views.size(), most_routes);
   EXPECT_EQ(why_not_served(views, admins), "");
   EXPECT_THAT(why_not_served(views, bobs), testing::HasSubstr("up to 10000 routes"));

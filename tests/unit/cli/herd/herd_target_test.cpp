@@ -108,7 +108,7 @@ TEST(ContextFile, is_read_as_it_was_written_and_is_its_owners_alone) {
   const auto file = folder / "dockherd" / "contexts.json";
   EXPECT_TRUE(read_contexts(file)->known.empty());
   ASSERT_TRUE(write_contexts(file, two_contexts()));
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(::stat(file.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777, 0600U);
   const auto read = read_contexts(file);
@@ -133,7 +133,7 @@ TEST(ContextFile, comments_are_kept_when_it_is_written_again) {
   std::string kept;
   std::getline(std::ifstream(old), kept);
   EXPECT_EQ(kept, commented);
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(::stat(old.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777, 0600U);
   std::filesystem::remove(file);

@@ -15,9 +15,7 @@ TEST(StartOrder, a_service_waits_until_all_tasks_of_the_other_meet_the_condition
     return unmet_dependency(
         web.service,
         [&db](const std::string& name) { return name == "db" ? &db.service : nullptr; },
-        [&db](const ServiceTask& task) {
-          return SeenTask{&db.reports[task.id], db.age};
-        });
+        [&db](const ServiceTask& task) { return SeenTask{&db.reports[task.id], db.age}; });
   };
   EXPECT_EQ(waiting_for("db"), "it waits for db to start");
   db.settle();

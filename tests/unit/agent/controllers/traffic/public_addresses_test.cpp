@@ -21,8 +21,7 @@ class PublicAddressesTest : public testing::Test {
     return *nodes.find(NodeId({number}));
   }
   std::set<std::string> after(Duration time) {
-    addresses.update(
-        nodes, listed, [](const std::string&) { return 3s; }, now += time);
+    addresses.update(nodes, listed, [](const std::string&) { return 3s; }, now += time);
     return addresses.list();
   }
 
