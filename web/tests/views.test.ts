@@ -1,6 +1,5 @@
 // What the page makes of what it knows: routes, searches, orders, colours, words, results.
 import assert from "node:assert/strict";
-import { webcrypto } from "node:crypto";
 import { test } from "node:test";
 import type { LogLine } from "../src/api/log_frames";
 import { formatBytes, formatSpan, releaseOf } from "../src/format";
@@ -21,9 +20,6 @@ import { nextRow, rowsBetween } from "../src/parts/row_keys";
 import { distance } from "../src/parts/spatial";
 import { readRoute, takeToken, writeRoute } from "../src/routes";
 import { container, event } from "./made";
-
-// Browsers have it everywhere, node 18 not.
-globalThis.crypto ??= webcrypto as Crypto;
 
 test("a route reads as it was written", () => {
   const query = { q: "label:a=b&c #1?", sort: "-host" };

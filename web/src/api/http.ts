@@ -8,15 +8,18 @@ export const apiRoot = new URL("../", document.baseURI);
 export const unreachable = "unreachable";
 
 export class HerdError extends Error {
-  constructor(
-    message: string,
-    readonly status: number,
-    readonly code: string,
-    readonly host?: string,
-    /** The request's, where the node names the one that it does not like. */
-    readonly field?: string,
-  ) {
+  readonly status: number;
+  readonly code: string;
+  readonly host?: string;
+  /** The field of the request that is at fault, if the agent names one. */
+  readonly field?: string;
+
+  constructor(message: string, status: number, code: string, host?: string, field?: string) {
     super(message);
+    this.status = status;
+    this.code = code;
+    this.host = host;
+    this.field = field;
   }
 }
 

@@ -20,7 +20,11 @@ class StreamText {
   private readonly decoder = new TextDecoder();
   private readonly lines = new LineSplitter();
   private readonly styles = new StyleReader();
-  constructor(private readonly from: LogLine["from"]) {}
+  private readonly from: LogLine["from"];
+
+  constructor(from: LogLine["from"]) {
+    this.from = from;
+  }
 
   push(bytes: Uint8Array): LogLine[] {
     return this.lines.push(this.decoder.decode(bytes, { stream: true })).map((line) => this.read(line));

@@ -6,8 +6,14 @@ import type { HerdEvent } from "./types";
 const most = 2000;
 
 export class EventLog {
-  /** `heard`: how many there were, with those that are no longer kept. */
-  constructor(readonly list: readonly HerdEvent[] = [], readonly heard = 0) {}
+  readonly list: readonly HerdEvent[];
+  /** How many events there were, including those that are no longer kept. */
+  readonly heard: number;
+
+  constructor(list: readonly HerdEvent[] = [], heard = 0) {
+    this.list = list;
+    this.heard = heard;
+  }
 
   with(news: readonly HerdEvent[]): EventLog {
     const known = new Set(this.list.slice(-500).map((event) => event.id));

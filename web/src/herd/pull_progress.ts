@@ -33,9 +33,12 @@ export function ownFailure(text: string, host: string, hosts: readonly string[])
 export class PullProgress {
   private readonly layers = new Map<string, Map<string, number>>();
   private readonly ended = new Set<string>();
+  private readonly hosts: readonly string[];
   error = "";
 
-  constructor(private readonly hosts: readonly string[]) {}
+  constructor(hosts: readonly string[]) {
+    this.hosts = hosts;
+  }
 
   /** For a host that has not got the image. `otherwise`: where nothing was said of it. */
   failureOf(host: string, otherwise: string): string {

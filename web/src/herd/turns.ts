@@ -2,8 +2,11 @@
 
 export class Turns {
   private readonly waiting: (() => void)[] = [];
+  private free: number;
 
-  constructor(private free: number) {}
+  constructor(free: number) {
+    this.free = free;
+  }
 
   async take<T>(task: () => Promise<T>): Promise<T> {
     if (this.free > 0) this.free -= 1;
