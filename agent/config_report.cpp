@@ -145,6 +145,7 @@ std::string describe_liveness(const config::AgentConfig& config) {
 std::string describe_keys(const config::AgentConfig& config) {
   if (config.keys.empty()) return "none";
   std::vector<std::string> keys;
+  keys.reserve(config.keys.size());
   for (std::size_t i = 0; i < config.keys.size(); ++i) {
     keys.push_back(config.keys[i].id() + " (" + config.key_files[i].string() + ")");
   }

@@ -17,7 +17,7 @@ constexpr std::string_view unix_scheme = "unix://";
 
 std::optional<ip::address> literal(std::string_view text) {
   boost::system::error_code error;
-  const ip::address address = ip::make_address(std::string(text), error);
+  ip::address address = ip::make_address(std::string(text), error);
   if (error) return std::nullopt;
   return address;
 }
@@ -45,7 +45,7 @@ std::optional<Split> split(std::string_view text) {
     if (close == std::string_view::npos) return std::nullopt;
     const std::string_view rest = text.substr(close + 1);
     const std::string_view host = text.substr(1, close - 1);
-    if (host.find(':') == std::string_view::npos) return std::nullopt;
+    if (!host.contains(':')) return std::nullopt;
     if (rest.empty()) return Split{host, std::nullopt};
     if (rest.front() != ':') return std::nullopt;
     return Split{host, rest.substr(1)};
@@ -63,7 +63,7 @@ std::string_view without_prefix(std::string_view text, std::string_view prefix) 
 }  // namespace
 
 std::string HostPort::text() const {
-  const bool bracketed = host.find(':') != std::string::npos;
+  const bool bracketed = host.contains(':');
   return (bracketed ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
@@ -120,7 +120,7 @@ std::optional<std::string> parse_docker_address(std::string_view text, std::uint
     const std::string_view path = text.substr(unix_scheme.size());
     // sockaddr_un holds 108 bytes, the last of them zero.
     if (path.size() < 2 || path.size() > 107 || path.front() != '/') return std::nullopt;
-    if (path.find('\0') != std::string_view::npos) return std::nullopt;
+    if (path.contains('\0')) return std::nullopt;
     return std::string(text);
   }
   if (text.substr(0, tcp_scheme.size()) != tcp_scheme) return std::nullopt;

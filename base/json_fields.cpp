@@ -1,6 +1,7 @@
 #include "base/json_fields.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/quantity.hpp"
 #include "base/text.hpp"
 
@@ -123,7 +124,7 @@ std::vector<std::string> JsonReader::strings(std::string_view key, std::size_t m
 void JsonReader::only(std::span<const std::string_view> known) const {
   if (unknown_ == UnknownKeys::ignored || !ok()) return;
   for (const auto& [key, value] : object_->items()) {
-    if (contains(known, key)) continue;
+    if (std::ranges::contains(known, key)) continue;
     const std::string name = where_ + shortened(key, 100);
     return fail(bad_field(name, "unknown key " + quote_json(name) + ", expected " +
                                     suggest(key, {known.begin(), known.end()})));

@@ -15,11 +15,7 @@ namespace dockherd {
 
 using Logger = std::shared_ptr<spdlog::logger>;
 
-// g++ 12 warns that a scoped enumerator hides nlohmann's json.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wshadow"
 enum class LogFormat { text, json };
-#pragma GCC diagnostic pop
 
 struct LogSettings {
   std::string level = "info";  ///< trace, debug, info, warn, error or off.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 
 namespace dockherd {
@@ -15,7 +14,8 @@ constexpr std::array<std::string_view, 4> own_members{"time", "level", "logger",
 
 bool is_key(std::string_view word) {
   const auto fits = [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; };
-  return !word.empty() && std::ranges::all_of(word, fits) && !contains(own_members, word);
+  return !word.empty() && std::ranges::all_of(word, fits) &&
+         !std::ranges::contains(own_members, word);
 }
 
 bool goes_to_the_end(std::string_view key) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 
@@ -40,7 +39,7 @@ std::string_view ObjectText::find(std::string_view key) const {
 std::vector<std::string_view> ObjectText::keys() const {
   std::vector<std::string_view> keys;
   for (const Member& member : members_) {
-    if (!contains(keys, member.key)) keys.push_back(member.key);
+    if (!std::ranges::contains(keys, member.key)) keys.push_back(member.key);
   }
   return keys;
 }

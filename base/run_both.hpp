@@ -22,8 +22,6 @@ namespace detail {
 template <typename Condition>
 asio::awaitable<void> run_both(asio::awaitable<void> first, asio::awaitable<void> second,
                                Condition condition) {
-  // clang-tidy 14 mistakes a coroutine that is resumed for a loop.
-  // NOLINTNEXTLINE(bugprone-use-after-move)
   const auto executor = co_await asio::this_coro::executor;
   auto [order, first_failure, second_failure] =
       co_await asio::experimental::make_parallel_group(

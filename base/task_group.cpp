@@ -67,7 +67,6 @@ asio::awaitable<void> TaskGroup::wait_idle() {
   while (!tasks_.empty()) {
     boost::system::error_code ignored;
     co_await idle_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
-    // Never co_await in the condition itself: g++ 12 lays such a coroutine's frame out wrongly.
     const auto state = co_await asio::this_coro::cancellation_state;
     if (state.cancelled() != asio::cancellation_type::none) {
       throw boost::system::system_error(asio::error::operation_aborted);

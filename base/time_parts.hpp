@@ -1,4 +1,4 @@
-// Parses the parts of an RFC 3339 time that g++ 12's standard library does not parse. Pure.
+// Parses the parts of an RFC 3339 time after its seconds: the fraction and the zone. Pure.
 #pragma once
 
 #include <chrono>

@@ -13,6 +13,7 @@ constexpr std::size_t per_host = 200;
 std::vector<std::string> container_ids(std::size_t count) {
   std::mt19937_64 random(1);
   std::vector<std::string> ids;
+  ids.reserve(count);
   for (std::size_t i = 0; i < count; ++i) {
     ids.push_back(random_token(random) + random_token(random) + random_token(random) +
                   random_token(random));
@@ -23,6 +24,7 @@ std::vector<std::string> container_ids(std::size_t count) {
 std::vector<NodeId> node_ids(std::size_t count) {
   std::mt19937_64 random(2);
   std::vector<NodeId> nodes;
+  nodes.reserve(count);
   for (std::size_t i = 0; i < count; ++i) nodes.push_back(NodeId::random(random));
   return nodes;
 }

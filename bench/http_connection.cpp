@@ -98,7 +98,7 @@ const std::string& Connection::receive() {
     raw_.reserve(at + size);
     while (raw_.size() < at + size) read_more();
     body_.assign(raw_, at, size);
-  } else if (header.find("\r\ntransfer-encoding: chunked") != std::string::npos) {
+  } else if (header.contains("\r\ntransfer-encoding: chunked")) {
     read_chunks(at);
   }
   bytes_ += raw_.size();
@@ -137,7 +137,7 @@ void StreamConnection::read_head() {
   unread_.remove_prefix(end + 4);
   status_ = status_in(header);
   if (status_ == 100) return read_head();
-  chunked_ = header.find("\r\ntransfer-encoding: chunked") != std::string::npos;
+  chunked_ = header.contains("\r\ntransfer-encoding: chunked");
   // A hijacked connection says neither: what comes until it is closed.
   left_ = chunked_ ? 0 : std::numeric_limits<std::size_t>::max();
   const auto length = header.find("\r\ncontent-length:");

@@ -143,6 +143,7 @@ void create(const Options& options) {
   std::vector<std::atomic<unsigned>> begun(targets);
   std::vector<Tally> tallies(std::size_t{options.clients} * targets);
   std::vector<std::unique_ptr<Connection>> connections;
+  connections.reserve(tallies.size());
   for (unsigned i = 0; i < tallies.size(); ++i) {
     connections.push_back(std::make_unique<Connection>(options.targets[i % targets]));
   }

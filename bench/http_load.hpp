@@ -48,6 +48,7 @@ template <typename One>
 double run_clients(std::vector<Tally>& tallies, One one) {
   std::vector<std::jthread> threads;
   const auto begin = Clock::now();
+  threads.reserve(tallies.size());
   for (unsigned i = 0; i < tallies.size(); ++i) {
     threads.emplace_back([&, i] {
       try {

@@ -29,6 +29,7 @@ std::string list_entry(std::size_t number) {
 
 std::string list_of(std::size_t count) {
   std::vector<std::string> entries;
+  entries.reserve(count);
   for (std::size_t i = 0; i < count; ++i) entries.push_back(list_entry(i));
   return array_text(entries);
 }

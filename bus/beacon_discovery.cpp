@@ -75,7 +75,7 @@ class BeaconDiscovery::Core : public std::enable_shared_from_this<BeaconDiscover
   void stop() {
     if (listener_ == nullptr) return;
     listener_ = nullptr;
-    if (sender_.is_open()) send(0);
+    if (sender_.is_open()) static_cast<void>(send(0));  // Peers also notice by themselves.
     error_code ignored;
     timer_.cancel();
     sender_.close(ignored);

@@ -206,7 +206,7 @@ Envelope unanswered(Envelope envelope) {
 }
 
 bool mentions(std::string_view text, std::string_view key) {
-  return text.find(key) != std::string_view::npos;
+  return text.contains(key);
 }
 
 }  // namespace

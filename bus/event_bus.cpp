@@ -130,6 +130,7 @@ asio::awaitable<std::vector<GatheredReply>> EventBus::gather(std::vector<NodeId>
     auto gathering = make_gathering(std::move(handler), nodes);
     gathering->slot = slot;
     std::vector<std::uint64_t> ids;
+    ids.reserve(nodes.size());
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       ids.push_back(
           core->begin_request(nodes[i], text, terms, std::make_unique<GatherWaiter>(gathering, i)));

@@ -1,10 +1,10 @@
 #include "bus/mailbox.hpp"
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/limits.hpp"
 #include "bus/curve.hpp"
 
@@ -165,7 +165,7 @@ bool Mailbox::is_newest(const NodeId& peer, int descriptor) const {
 /// new session by another. Without keys both have one identity, and libzmq has ended the old one.
 bool Mailbox::is_replaced(const NodeId& peer, const std::string& nonce) const {
   const auto known = connection_of_.find(peer);
-  return known != connection_of_.end() && contains(known->second.replaced, nonce);
+  return known != connection_of_.end() && std::ranges::contains(known->second.replaced, nonce);
 }
 
 std::string_view Mailbox::address_of(const NodeId& peer) const {

@@ -108,7 +108,7 @@ bool is_still_assigned(const NetworkInterface& interface) {
   if (::ioctl(socket.get(), SIOCGIFADDR, &request) == 0)
     std::memcpy(&first, &request.ifr_addr, sizeof first);
   return ntohl(first.sin_addr.s_addr) == interface.address.to_uint() ||
-         std::ranges::count(list_interfaces(), interface.address, &NetworkInterface::address) > 0;
+         std::ranges::contains(list_interfaces(), interface.address, &NetworkInterface::address);
 }
 
 std::string default_route_interface(std::string_view routes) {

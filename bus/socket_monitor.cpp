@@ -69,7 +69,7 @@ std::optional<std::string> FailedHandshakes::note(const MonitorEvent& event) {
     // Without a detail, the client has only hung up half way: one of them is stopping.
     failed_ = event.event != ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
   } else if (event.event == ZMQ_EVENT_DISCONNECTED) {
-    const std::string address = addresses_[event.value];
+    std::string address = addresses_[event.value];
     addresses_.erase(event.value);
     if (std::exchange(failed_, false)) return address;
   }

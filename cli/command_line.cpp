@@ -6,7 +6,6 @@
 #include <sstream>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
@@ -86,7 +85,7 @@ std::string with_two_dashes(const std::string& argument, const CLI::App& app) {
   if (argument.size() < 3 || argument[0] != '-' || argument[1] == '-') return argument;
   const std::string option = "-" + argument.substr(0, argument.find('='));
   const auto names = option_names(app);
-  return !contains(names, option) ? argument : "-" + argument;
+  return !std::ranges::contains(names, option) ? argument : "-" + argument;
 }
 
 /// DockerMod's users type "-cluster -conf conf.json". Every agent is in a herd, so that flag is

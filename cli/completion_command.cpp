@@ -2,7 +2,6 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/completion.hpp"
 #include "cli/containers/image_rows.hpp"
@@ -115,7 +114,7 @@ std::vector<std::string> CompleteCommand::names_of(const std::string& kind) cons
     return names;
   }
   constexpr std::string_view known[] = {"CONTAINER", "HOST", "IMAGE", "TEMPLATE", "JOB", "CLUSTER"};
-  const bool is_known = contains(known, kind);
+  const bool is_known = std::ranges::contains(known, kind);
   return is_known ? found_in_herd(kind) : std::vector<std::string>();
 }
 

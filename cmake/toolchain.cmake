@@ -1,5 +1,23 @@
 # Compiler, linker and cache settings that hold for every target.
 
+# Cross compilers come out later than native ones, so one for arm64 may be a release behind.
+set(oldest_gcc 16)
+if(CMAKE_CROSSCOMPILING)
+  set(oldest_gcc 15)
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS oldest_gcc)
+  message(FATAL_ERROR "dockherd needs GCC ${oldest_gcc} or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Remove ${CMAKE_BINARY_DIR}, and see CONTRIBUTING.md for how to get a newer compiler.")
+endif()
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND DOCKHERD_FUZZ)
+  # By itself, clang would take the standard library of Debian's older GCC.
+  execute_process(COMMAND c++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc
+                  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${gcc_folder}")
+endif()
+
 # With this option, g++ collects garbage only above 3 GB, which saves time. The objects are the same.
 set(larger_heap --param=ggc-min-heapsize=1500000)
 cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
@@ -33,9 +51,8 @@ target_compile_options(dockherd_flags INTERFACE
 # package tells nothing of the machine that built it.
 target_compile_options(dockherd_flags INTERFACE -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # With optimisation g++ 12 takes the deallocation of a coroutine's frame for a mismatched delete.
-  target_compile_options(dockherd_flags INTERFACE
-    $<$<CONFIG:RelWithDebInfo>:-Wno-mismatched-new-delete>)
+  # g++ takes the deallocation of the frame of an Asio coroutine for a mismatched delete.
+  target_compile_options(dockherd_flags INTERFACE -Wno-mismatched-new-delete)
 endif()
 if(DOCKHERD_SANITIZE)
   # Without vptr: to see whether an object may be looked at that check opens a pipe, and takes every
@@ -44,15 +61,23 @@ if(DOCKHERD_SANITIZE)
     -fsanitize=${DOCKHERD_SANITIZE} -fno-sanitize=vptr -fno-sanitize-recover=all
     -fno-omit-frame-pointer)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # What the sanitizers put into the code misleads g++ 12: it takes the frames of coroutines for
-    # mismatched, and empty results for uninitialized.
+    # The sanitizers' instrumentation makes g++ take empty results for uninitialized.
     target_compile_options(dockherd_flags INTERFACE
-      -Wno-mismatched-new-delete -Wno-maybe-uninitialized
+      -Wno-maybe-uninitialized
       # Half of the time that compiling takes, for what AddressSanitizer sees, too, or does no harm on
       # the processors that tests run on. clang, which builds the fuzz targets, checks these.
       -fno-sanitize=null,alignment,pointer-overflow)
   endif()
   target_link_options(dockherd_flags INTERFACE -fsanitize=${DOCKHERD_SANITIZE})
+  # GCC's run-time libraries may be newer than the system's, and in a folder of their own.
+  execute_process(COMMAND c++ -print-file-name=libasan.so OUTPUT_VARIABLE libasan
+                  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  file(REAL_PATH ${libasan} libasan)
+  cmake_path(GET libasan PARENT_PATH CMAKE_BUILD_RPATH)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND LINUX)
+  # Servers have an older libstdc++ than the compiler, so the programs contain their own. Its symbols are
+  # hidden, because libzmq must keep using the system's.
+  add_link_options(-static-libstdc++ LINKER:--exclude-libs,ALL)
 endif()
 find_program(MOLD_PROGRAM mold)
 if(MOLD_PROGRAM AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)

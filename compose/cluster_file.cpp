@@ -1,6 +1,7 @@
 #include "compose/cluster_file.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "compose/document.hpp"
@@ -49,7 +50,7 @@ void note_other_keys(const json& value, const std::string& pattern, const std::s
   if (!value.is_object()) return;
   const bool is_open = known->second == "*";
   const auto is_known = [&, keys = split_at(known->second, " ")](const std::string& key) {
-    return is_open || contains(keys, key);
+    return is_open || std::ranges::contains(keys, key);
   };
   for (const auto& [key, member] : value.items()) {
     if (!is_known(key) && !key.starts_with("x-")) found.push_back(place + key);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/route_labels.hpp"
 #include "base/text.hpp"
@@ -116,7 +115,8 @@ Result<void> check_project(const json& model, const std::set<std::string>& disab
     if (name.empty() || !is_alphanumeric(name, "._-"))
       fault = R"( must be called by letters, digits, ".", "-" and "_")";
     if (fault.empty()) fault = broken_reference_in(service, model, disabled);
-    if (fault.empty() && !contains(ordered, name)) fault = ".depends_on leads into a circle";
+    if (fault.empty() && !std::ranges::contains(ordered, name))
+      fault = ".depends_on leads into a circle";
     if (!fault.empty())
       return bad_field("services." + name, "services." + shortened(name, 80).append(fault));
   }

@@ -1,6 +1,7 @@
 #include "compose/project_loader.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "compose/merge.hpp"
@@ -120,7 +121,7 @@ class ProjectLoader {
   }
 
   Result<void> enter(const std::string& reference) {
-    const bool is_circle = contains(under_way_, reference);
+    const bool is_circle = std::ranges::contains(under_way_, reference);
     under_way_.push_back(reference);
     if (!is_circle && under_way_.size() <= deepest_reference) return {};
     return Error(errc::bad_request, "include and extends must not form a cycle: " +

@@ -1,9 +1,9 @@
 #include "compose/schema.hpp"
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <cmath>
 
-#include "base/contains.hpp"
 #include "base/durations.hpp"
 #include "base/json_path.hpp"
 #include "base/quantity.hpp"
@@ -186,7 +186,7 @@ Result<json> scalar_of(std::string_view type, const json& value) {
   }
   if (type == "time" && text != "0" && !duration_of(text))
     return Error(errc::bad_request, "a time as 10s or 1m30s");
-  if (type.find('|') != type.npos && !contains(split_at(type, "|"), text))
+  if (type.find('|') != type.npos && !std::ranges::contains(split_at(type, "|"), text))
     return Error(errc::bad_request, suggest(text, split_at(type, "|")));
   return json(text);
 }

@@ -75,7 +75,7 @@ Result<json> long_ports(std::string_view text) {
 
 Result<json> long_mount(std::string_view text) {
   const std::vector<std::string> parts = parts_between_colons(text);
-  if (parts.size() > 3 || std::ranges::count(parts, "") > 0)
+  if (parts.size() > 3 || std::ranges::contains(parts, ""))
     return must_be("a mount such as rows:/data, ./html:/srv:ro or /cache");
   const bool is_bind = parts.size() > 1 && parts.front().find_first_of("./~") == 0;
   json mount{{"type", is_bind ? "bind" : "volume"}, {"target", parts[parts.size() > 1 ? 1 : 0]}};

@@ -28,7 +28,7 @@ std::size_t closing_brace(std::string_view text) {
 Result<std::string> variable_value(std::string_view expression, const Variables& variables,
                                    std::set<std::string>& unset) {
   const std::string name(expression.substr(0, expression.find_first_not_of(name_letters)));
-  const std::string value = variables.contains(name) ? variables.at(name) : "";
+  std::string value = variables.contains(name) ? variables.at(name) : "";
   std::string_view rest = expression.substr(name.size());
   const bool is_set = rest.starts_with(':') ? !value.empty() : variables.contains(name);
   if (rest.empty() && !is_set) unset.insert(name);

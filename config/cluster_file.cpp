@@ -1,9 +1,9 @@
 #include "config/cluster_file.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 #include "base/text_file.hpp"
@@ -40,7 +40,7 @@ void read_seeds(const YamlReader& reader, std::string_view key, ClusterFile& clu
     const auto seed = parse_host_port(text, default_gossip_port);
     reader.expect(seed.has_value(), key, R"(a list of "HOST" or "HOST:PORT")",
                   " with " + quote_json(text));
-    if (seed && !contains(cluster.seeds, *seed)) cluster.seeds.push_back(*seed);
+    if (seed && !std::ranges::contains(cluster.seeds, *seed)) cluster.seeds.push_back(*seed);
   }
 }
 

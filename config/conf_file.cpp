@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/commented_json.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "base/text_file.hpp"
@@ -42,7 +41,7 @@ std::optional<std::string> read_path(const JsonReader& reader, std::string_view 
 bool is_bare_host(const std::string& text) {
   const auto one = parse_host_port(text, 1);
   const auto two = parse_host_port(text, 2);
-  return text.find("://") == std::string::npos && one && one->port == 1 && two && two->port == 2;
+  return !text.contains("://") && one && one->port == 1 && two && two->port == 2;
 }
 
 std::optional<std::string> read_docker(const JsonReader& reader) {
@@ -228,7 +227,7 @@ Result<ConfFile> read_conf_file(const std::filesystem::path& file) {
 }
 
 bool is_log_level(std::string_view text) {
-  return contains(log_levels, text);
+  return std::ranges::contains(log_levels, text);
 }
 
 }  // namespace dockherd::config

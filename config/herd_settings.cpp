@@ -25,7 +25,7 @@ Error unusable_entry(const std::string& why) {
 
 Result<void> apply_setting(const std::string& key, const json& value, NodeOptions& options) {
   const std::vector<std::string_view> known = herd_wide_keys();
-  if (std::ranges::count(known, key) == 0)
+  if (!std::ranges::contains(known, key))
     return unusable_entry(quote_json(key) + " is not a herd-wide setting, expected " +
                           suggest(key, known));
   if (value.is_null()) return {};
@@ -102,7 +102,7 @@ std::vector<std::string_view> herd_wide_keys() {
                                               "networkPort", "publicAddresses"};
   std::vector<std::string_view> keys = node_option_keys();
   std::erase_if(keys,
-                [&](std::string_view key) { return std::ranges::count(of_one_host, key) > 0; });
+                [&](std::string_view key) { return std::ranges::contains(of_one_host, key); });
   keys.emplace_back("strategy");
   return keys;
 }

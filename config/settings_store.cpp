@@ -35,7 +35,7 @@ Result<SettingsStore> SettingsStore::open(const std::filesystem::path& directory
         .at_field("stateDirectory");
   const json& keys = document->at("keys");
   const auto is_own = [&store](const json& id) {
-    return id.is_string() && std::ranges::count(store.key_ids_, id.get<std::string>()) > 0;
+    return id.is_string() && std::ranges::contains(store.key_ids_, id.get<std::string>());
   };
   const std::filesystem::path consent = directory / same_herd_file;
   if (!keys.empty() && std::ranges::none_of(keys, is_own) &&

@@ -30,7 +30,7 @@ Result<json> parse_answer(std::string_view text, std::string_view what) {
 /// The string that the JSON text `value` is; empty for any other type.
 std::string string_of(std::string_view value) {
   // Most have no escapes, and then the text between the quotes is the string.
-  if (value.size() >= 2 && value.front() == '"' && value.find('\\') == std::string_view::npos) {
+  if (value.size() >= 2 && value.front() == '"' && !value.contains('\\')) {
     return std::string(value.substr(1, value.size() - 2));
   }
   const auto parsed = parse_json(value);
@@ -41,7 +41,7 @@ void read_names(std::string_view value, ContainerSummary& summary) {
   for (std::string& name : strings_in(json_or_null(value))) {
     if (name.starts_with('/')) name.erase(0, 1);
     // "/other/alias" is a link that another container has to this one, not a name of its own.
-    if (!name.empty() && name.find('/') == std::string::npos) {
+    if (!name.empty() && !name.contains('/')) {
       summary.names.push_back(std::move(name));
     }
   }
@@ -174,7 +174,7 @@ std::optional<std::string> pull_failure(std::string_view body) {
   std::optional<std::string> failure;
   deliver_lines(body, [&failure](std::string_view line) {
     // Progress lines are many; only the few that speak of an error are parsed.
-    if (line.find("\"error") == std::string_view::npos) return;
+    if (!line.contains("\"error")) return;
     const json parsed = json_or_null(line);
     // "error" is deprecated since API 1.48; newer daemons may leave it out.
     std::string text = find_text(parsed, "error");

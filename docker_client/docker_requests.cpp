@@ -15,7 +15,7 @@ std::string container_path(std::string_view id, std::string_view rest = "") {
 
 /// Adds "key=value" to a target, after "?" or "&".
 void add_query(std::string& target, std::string_view key, std::string_view value) {
-  target += target.find('?') == std::string::npos ? '?' : '&';
+  target += !target.contains('?') ? '?' : '&';
   target.append(key).append("=").append(url_encode(value));
 }
 

@@ -18,8 +18,7 @@ Error wrong(std::string_view address, std::string_view why) {
 bool is_host(std::string_view text) {
   constexpr std::string_view others = ".-_:[]%";
   return !text.empty() && std::ranges::all_of(text, [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           others.find(c) != std::string_view::npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.contains(c);
   });
 }
 

@@ -156,9 +156,7 @@ asio::awaitable<Result<DockerResponse>> EngineClient::exchange(const DockerReque
   const Borrowed transfer(*this);
   transfer->begin(request, api_version, Transfer::Shape::whole);
   while (!transfer->ended()) {
-    // Not in the condition itself: g++ 12 then lays the coroutine's frame out wrongly.
-    const bool in_time = co_await transfer->wait(request.deadline);
-    if (!in_time) co_return note(at_deadline(*transfer));
+    if (!co_await transfer->wait(request.deadline)) co_return note(at_deadline(*transfer));
   }
   if (auto failure = transfer->failure()) co_return note(*std::move(failure));
   ++(transfer->response().ok() ? counters_.answered : counters_.refused);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/contains.hpp"
 #include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
@@ -39,7 +38,7 @@ Result<std::string> read_types(std::string_view text) {
   while (!text.empty()) {
     const std::string_view type = text.substr(0, text.find(','));
     text.remove_prefix(std::min(text.size(), type.size() + 1));
-    if (!contains(known_types, type)) {
+    if (!std::ranges::contains(known_types, type)) {
       return bad_field("types", "types has \"" + shortened(type, 100) + "\"; each must be " +
                                     suggest(type, known_types));
     }

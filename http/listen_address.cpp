@@ -16,7 +16,7 @@ std::optional<ip::address> parse_host(std::string_view host) {
   const bool bracketed = host.size() > 2 && host.front() == '[' && host.back() == ']';
   if (bracketed) host = host.substr(1, host.size() - 2);
   boost::system::error_code failure;
-  const ip::address address = ip::make_address(std::string(host), failure);
+  ip::address address = ip::make_address(std::string(host), failure);
   // Without brackets "::1:80" could be read in two ways.
   if (failure || address.is_v6() != bracketed) return std::nullopt;
   return address;

@@ -129,7 +129,7 @@ void render_head(std::string& out, const Response& response, std::string_view se
   out += std::to_string(response.body.size());
   out += "\r\n";
   out += response.extra_headers;
-  const bool says_when = response.extra_headers.find(retry_after) != std::string::npos;
+  const bool says_when = response.extra_headers.contains(retry_after);
   if (response.status == 503 && !says_when) {
     out += std::string(retry_after) + ": " + std::string(retry_soon) + "\r\n";
   }

@@ -30,7 +30,7 @@ Result<Constraint> read_constraint(std::string_view text) {
   constraint.key = lower_case(constraint.key);
   const std::vector<std::string_view> keys{
       "node.hostname", "node.id", "node.ip", "node.role", "node.platform.os", "node.platform.arch"};
-  if (std::ranges::count(keys, constraint.key) == 0)
+  if (!std::ranges::contains(keys, constraint.key))
     return refused("be about node.labels.NAME, engine.labels.NAME or " +
                    suggest(constraint.key, keys));
   if (constraint.key == "node.role" && !same_word(constraint.value, "manager") &&

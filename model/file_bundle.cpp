@@ -47,7 +47,7 @@ std::string bundle_of(const BundledFiles& files) {
 }
 
 Result<BundledFiles> files_in_bundle(std::string_view bundle) {
-  const Error malformed(errc::bad_request, "it is not a bundle of files");
+  Error malformed(errc::bad_request, "it is not a bundle of files");
   auto [head, contents] = halves_of(bundle, '\n');
   const auto entries = parse_json(head);
   if (!entries || !entries->is_array() || entries->empty()) return malformed;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/json_fields.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
@@ -69,7 +68,7 @@ std::string first_written_place(const ServiceSpec& spec) {
   for (const std::string& bind : strings_in(member_at(extension, {"HostConfig", "Binds"}))) {
     const auto parts = split_at(bind, ":");
     if (parts.size() > 1 && !placement::is_system_path(parts[0]) &&
-        (parts.size() < 3 || !contains(split_at(parts[2], ","), "ro")))
+        (parts.size() < 3 || !std::ranges::contains(split_at(parts[2], ","), "ro")))
       return std::string(parts[0]);
   }
   return "";
@@ -78,8 +77,8 @@ std::string first_written_place(const ServiceSpec& spec) {
 /// Many images start one by default, and their services are not what runs then.
 bool is_interpreter(const std::vector<std::string>& command) {
   return command.size() == 1 &&
-         contains(split_at("sh bash ash python python3 node irb", " "),
-                  std::string_view(command[0]).substr(command[0].rfind('/') + 1));
+         std::ranges::contains(split_at("sh bash ash python python3 node irb", " "),
+                               std::string_view(command[0]).substr(command[0].rfind('/') + 1));
 }
 
 }  // namespace

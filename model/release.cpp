@@ -46,8 +46,7 @@ std::set<std::string> volumes_shared_by_replicas(const ServiceSpec& spec) {
   const ServiceSettings& settings = spec.settings;
   if (settings.replicas < 2 || settings.most_on_a_host == 1 || settings.is_job) return volumes;
   for (const TaskMount& mount : spec.volumes) {
-    if (mount.is_writable && mount.source.find("{{") == std::string::npos)
-      volumes.insert(mount.source);
+    if (mount.is_writable && !mount.source.contains("{{")) volumes.insert(mount.source);
   }
   return volumes;
 }

@@ -1,7 +1,8 @@
 #include "model/route_options.hpp"
 
+#include <algorithm>
+
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/host_names.hpp"
 #include "base/json_reader.hpp"
 #include "base/route_labels.hpp"
@@ -22,7 +23,7 @@ constexpr std::size_t most_allowed_subnets = 1'000;
 std::string take_word(const std::string& value, const std::vector<std::string>& words,
                       std::string& into) {
   into = value;
-  return contains(words, value) ? "" : "one of " + join(words);
+  return std::ranges::contains(words, value) ? "" : "one of " + join(words);
 }
 
 std::string take_switch(const std::string& value, bool& into) {
@@ -100,7 +101,8 @@ Result<RouteOptions> read_route_options(const ContainerLabels& labels) {
     if (label == maintenance_label)
       return bad_field("labels",
                        "the label " + label + " is for configs: use dockherd maintenance");
-    if (const auto meant = contains(known, name) ? std::nullopt : nearest_word(name, known))
+    if (const auto meant =
+            std::ranges::contains(known, name) ? std::nullopt : nearest_word(name, known))
       return bad_field("labels", "there is no label " + shortened(label, 80) + "; did you mean " +
                                      std::string(option_prefix).append(*meant) + "?");
     if (const std::string expected = take_option(name, trimmed(value), options); !expected.empty())
@@ -124,6 +126,7 @@ ContainerLabels labels_for(const RouteOptions& options) {
   add("auth", options.auth);
   add("redirect-to", options.redirect_to);
   std::vector<std::string> ports;
+  ports.reserve(options.ports.size());
   for (const auto& [route, port] : options.ports)
     ports.push_back(route + "=" + std::to_string(port));
   add("port", join(ports, ","));

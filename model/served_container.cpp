@@ -5,7 +5,6 @@
 #include <sstream>
 
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/host_names.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
@@ -139,7 +138,7 @@ Result<void> check_ingress_labels(const json& body) {
       return wrong_label(web_label, "paths of up to 8 parts, as they are to be stripped", route);
   }
   for (const auto& [route, own_port] : options->ports) {
-    if (!contains(routes, route))
+    if (!std::ranges::contains(routes, route))
       return wrong_label(web_port_label, "about the routes in dockherd.http",
                          route.substr(0, route.size() - 1));
   }

@@ -1,5 +1,6 @@
 #include "model/service_extensions.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "base/hex.hpp"
@@ -72,7 +73,7 @@ Result<void> check_extensions(const ServiceLabels& labels) {
       depends_on_extension, container_name_extension, one_off_extension};
   for (const auto& [label, text] : labels) {
     if (!label.starts_with(extension_prefix)) continue;
-    if (std::ranges::count(known, label) == 0)
+    if (!std::ranges::contains(known, label))
       return wrong_extension(shortened(label, 80), " must be " + suggest(label, known));
     if (auto checked = check_extension(label, text); !checked) return checked;
   }

@@ -33,7 +33,7 @@ class SpecCheck {
               const std::vector<std::string_view>& words, bool fills = false) {
     const std::string word = find_text(object, member);
     if (word.empty() && fills) object[member] = words.front();
-    expect(word.empty() || std::ranges::count(words, word) > 0, where + "." + member,
+    expect(word.empty() || std::ranges::contains(words, word), where + "." + member,
            suggest(word, words) + ", got " + quote_json(shortened(word, 60)));
   }
   void take(Result<void> checked) {

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_reader.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
@@ -60,7 +61,9 @@ std::vector<std::string> unknown_label_warnings(const std::map<std::string, std:
     if (!label.starts_with(own_label_prefix)) continue;
     const std::string_view rest = std::string_view(label).substr(own_label_prefix.size());
     const std::string_view word = rest.substr(0, rest.find('.'));
-    if (contains(labels_set_by_users, word) || contains(labels_set_by_herd, word)) continue;
+    if (std::ranges::contains(labels_set_by_users, word) ||
+        std::ranges::contains(labels_set_by_herd, word))
+      continue;
     const auto meant = nearest_word(word, labels_set_by_users);
     const std::string advice = meant ? fmt::format("did you mean {}{}?", own_label_prefix, *meant)
                                      : "docs/reference/labels.md lists dockherd's labels";

@@ -9,7 +9,6 @@
 #include <set>
 #include <string_view>
 
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
@@ -204,7 +203,7 @@ Result<TextsByKind> take_rules(json& body) {
     if (count > limits::rules) return too_many_rules();
     // An empty text stays in the list, so that it is refused when it is parsed.
     for (std::string& text : found[kind]) {
-      if (!contains(texts[kind], text)) texts[kind].push_back(std::move(text));
+      if (!std::ranges::contains(texts[kind], text)) texts[kind].push_back(std::move(text));
     }
   }
   return texts;

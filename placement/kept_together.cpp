@@ -6,7 +6,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::placement {
@@ -96,7 +95,7 @@ Places places_in_project(const CreateRules& rules, std::span<const HostFacts> ho
       std::ranges::find_if(among, [&](std::size_t place) { return hosts[place].name == home; });
   const auto offset = static_cast<std::size_t>(first == among.end() ? 0 : first - among.begin());
   const std::size_t own = among[(offset + rules.copy - 1) % among.size()];
-  if (contains(apart, own)) return {own};
+  if (std::ranges::contains(apart, own)) return {own};
   return apart;
 }
 

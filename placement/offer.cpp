@@ -129,7 +129,7 @@ std::vector<std::string> ShareLedger::free_gpus(std::string_view replaced) const
 
 json device_requests(const std::vector<std::string>& gpus) {
   json request{{"DeviceIDs", gpus}};
-  if (gpus.front().find('=') != std::string::npos) {
+  if (gpus.front().contains('=')) {
     request["Driver"] = "cdi";
   } else {
     request["Capabilities"] = json::array({json::array({"gpu"})});

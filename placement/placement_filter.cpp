@@ -4,7 +4,6 @@
 #include <array>
 #include <optional>
 
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/move_names.hpp"
 #include "base/text.hpp"
@@ -58,8 +57,8 @@ std::string names_at(const Places& places, std::span<const HostFacts> hosts) {
 }
 
 bool have_common(const Places& some, const Places& others) {
-  return std::ranges::any_of(some,
-                             [&others](std::size_t place) { return contains(others, place); });
+  return std::ranges::any_of(
+      some, [&others](std::size_t place) { return std::ranges::contains(others, place); });
 }
 
 /// Whether the volume is on other hosts than the containers that the new one depends on. If all
@@ -270,6 +269,7 @@ std::string no_host_text(const FilterOutcome& outcome) {
   }
   if (outcome.refusals.empty()) return "no host fits: none is known";
   std::vector<std::string> reasons;
+  reasons.reserve(outcome.refusals.size());
   for (const FilterOutcome::Refusal& refusal : outcome.refusals) {
     reasons.push_back(refusal.host + ": " + refusal.reason);
   }

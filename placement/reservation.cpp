@@ -150,7 +150,7 @@ std::string refusal(const char* what, const std::string& reserved, const std::st
 
 std::string port_refusal(const PortClaim& claim) {
   std::string address = claim.ip;
-  if (address.find(':') != std::string::npos) address = "[" + address + "]";
+  if (address.contains(':')) address = "[" + address + "]";
   if (!address.empty()) address += ':';
   address += std::to_string(claim.first);
   if (claim.last == claim.first) return "port " + address + "/" + claim.protocol + " is taken";

@@ -135,7 +135,7 @@ void RuleCheck::gather(const RuleExpression& rule, Kind kind, const HostFacts& h
 
 void RuleCheck::gather_containers(const RuleExpression& rule, const HostFacts& host) {
   // Not for a regex, which would find the host's name in every "node/name".
-  const bool names_node = !rule.is_regex() && rule.value().find('/') != std::string::npos;
+  const bool names_node = !rule.is_regex() && rule.value().contains('/');
   for (const ContainerFacts& container : host.containers) {
     under_way_.subjects.push_back(as_written(container.id, rule));
     for (const std::string_view name : container.names) {

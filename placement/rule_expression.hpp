@@ -37,7 +37,7 @@ class RuleExpression {
   bool is_soft() const { return soft_; }
   bool is_negative() const { return negative_; }  ///< "!=".
   /// The value stands for itself only: it has neither * nor slashes around it.
-  bool is_literal() const { return !regex_ && value_.find('*') == std::string::npos; }
+  bool is_literal() const { return !regex_ && !value_.contains('*'); }
   bool is_regex() const { return regex_ != nullptr; }
 
   /// Whether the value fits this subject; the operator is not looked at. A subject longer than

@@ -1,6 +1,11 @@
 #include "placement/schedule.hpp"
 
+// Debian's Abseil includes <ciso646>, which C++20 has removed.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <absl/time/time.h>
+#pragma GCC diagnostic pop
+
 #include <algorithm>
 #include <ctime>
 #include <filesystem>

@@ -1,9 +1,9 @@
 #include "placement/volume_home.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/ranking.hpp"
 #include "base/workload_names.hpp"
 
@@ -30,7 +30,7 @@ bool is_shared_volume(std::string_view scope, const json* options) {
   const json* type = options == nullptr ? nullptr : find_member(*options, "type");
   constexpr std::string_view of_servers[] = {"nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs"};
   return type != nullptr && type->is_string() &&
-         contains(of_servers, type->get_ref<const std::string&>());
+         std::ranges::contains(of_servers, type->get_ref<const std::string&>());
 }
 
 std::string home_among(const std::vector<std::string>& hosts, std::string_view thing) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/durations.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
@@ -36,7 +35,7 @@ bool read_keep(const std::string& text, std::map<std::string, std::int64_t>& kee
   if (text == "all") return true;
   for (const std::string_view rule : split_at(text, ", ")) {
     const auto [period, count] = halves_of(rule, '=');
-    if (!contains(periods, period) || digits_of(count) < 1) return false;
+    if (!std::ranges::contains(periods, period) || digits_of(count) < 1) return false;
     keep[std::string(period)] = digits_of(count);
   }
   return !keep.empty();
@@ -92,7 +91,7 @@ VolumeLabels policy_labels_in(const VolumeLabels& labels) {
 
 std::string misplaced_label_warning(const VolumeLabels& labels) {
   for (const auto& [label, text] : labels) {
-    if (contains(policy_labels, label))
+    if (std::ranges::contains(policy_labels, label))
       return "the label " + label +
              " has no effect on a container or a service: put it on the volume, or use dockherd "
              "volume label";
@@ -103,7 +102,7 @@ std::string misplaced_label_warning(const VolumeLabels& labels) {
 Result<VolumePolicy> read_volume_policy(const VolumeLabels& labels) {
   VolumePolicy policy;
   for (const auto& [label, text] : policy_labels_in(labels)) {
-    if (!contains(policy_labels, label))
+    if (!std::ranges::contains(policy_labels, label))
       return bad_field(label, "label " + shortened(label, 80) + " of a volume: expected " +
                                   suggest(label, policy_labels));
     if (const char* expected = read_policy_label(label, std::string(trimmed(text)), policy))

@@ -16,7 +16,7 @@ from runner.steps import build, built, gtest, pytest, pytest_on_hosts
 from runner.tally import Row, Tally
 
 sys.path.insert(0, str(ROOT / "tests" / "lab"))
-from herdlab import debian, processes, releases  # noqa: E402
+from herdlab import processes, releases  # noqa: E402
 
 Rows = Iterator[Row]
 
@@ -59,11 +59,6 @@ def style_of_text() -> Rows:
 
 
 def style_by_clang() -> Rows:
-    """Each version of clang formats and warns differently. Ours is Debian 12's."""
-    if debian.mirror()[1] != "bookworm":
-        yield steps.command("style-clang", ["scripts/in-debian", "bookworm", "sh", "-c", "scripts/install-packages build test bench && "
-                                            "python3 -m pytest -q -p no:cacheprovider tests/style/test_clang.py"], limit=3600)
-        return
     yield pytest("style-clang", "tests/style/test_clang.py", limit=3600)
 
 

@@ -1,6 +1,6 @@
 #include "trust/body_checks.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
 
 namespace dockherd::trust {
 
@@ -31,7 +31,7 @@ Check with_flag(bool allowed, const std::string& key) {
 
 Check one_of(std::vector<std::string> texts) {
   return [texts](const std::string& place, const json& value) -> Result<void> {
-    const bool known = value.is_string() && contains(texts, value.get<std::string>());
+    const bool known = value.is_string() && std::ranges::contains(texts, value.get<std::string>());
     if (known) return {};
     return refused(place, "operators may not have " + dump_json(value));
   };

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "trust/body_checks.hpp"
 #include "trust/host_paths.hpp"
@@ -187,7 +186,7 @@ Result<void> Policy::check_bind(Text place, const json& value) {
   while (!options.empty()) {
     const std::string_view option = options.substr(0, options.find(','));
     options.remove_prefix(std::min(option.size() + 1, options.size()));
-    const bool known = contains(harmless_options, option);
+    const bool known = std::ranges::contains(harmless_options, option);
     if (!known) return refused(place, "operators may not mount with " + quote_json(option));
   }
   if (source.find('/') != source.npos || source.starts_with('.') || source.empty()) {

@@ -1,6 +1,7 @@
 #include "trust/foreign_objects.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/split.hpp"
 
 namespace dockherd::trust {
@@ -31,7 +32,7 @@ bool is_operators(const UserBook& users, const std::string& owner) {
 Result<void> check_use(const UserBook& users, const ObjectLabels& labels,
                        const OwnedObject& object) {
   if (!is_operators(users, object.owner) ||
-      contains(split_at(value_in(labels, trust_label), ", "), object.owner))
+      std::ranges::contains(split_at(value_in(labels, trust_label), ", "), object.owner))
     return {};
   return belongs_to_operator(object, trust_label);
 }

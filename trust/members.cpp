@@ -25,9 +25,8 @@ Result<void> check_members(const json& object, const std::string& where,
   if (!object.is_object()) return refused(own_place, "it must be an object");
   std::set<std::string_view> seen;
   for (const auto& [key, value] : object.items()) {
-    const std::string_view name = key;  // clang 14 cannot capture what a binding names.
     const auto member = std::ranges::find_if(
-        known, [name](const Member& candidate) { return same_word(name, candidate.name); });
+        known, [&key](const Member& candidate) { return same_word(key, candidate.name); });
     if (member == known.end()) {
       return refused(where + shortened(key, longest_shown),
                      "this herd's policy does not know this field");

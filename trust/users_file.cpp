@@ -10,7 +10,6 @@
 #include <system_error>
 
 #include "base/commented_json.hpp"
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/host_names.hpp"
 #include "base/json_fields.hpp"
@@ -110,7 +109,7 @@ Allowance read_allowance(const JsonReader& reader) {
       reader.refuse("mounts", R"(must be absolute paths without "..")");
   }
   for (const std::string& name : allow.host_namespaces) {
-    if (!contains(namespace_names, name))
+    if (!std::ranges::contains(namespace_names, name))
       reader.refuse("hostNamespaces", "must be of network, pid, ipc, uts, user and cgroup");
   }
   return allow;

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "agent/actions/action_decoders.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/text.hpp"
@@ -80,7 +79,7 @@ ContainerSelection read_selection(const JsonReader& request) {
   select.check(
       is_alphanumeric(selection.name, "_.-*?") && selection.name.size() <= longest_reference,
       "name", "a container's name, in which * and ? are wildcards");
-  if (!selection.state.empty() && !contains(states, selection.state))
+  if (!selection.state.empty() && !std::ranges::contains(states, selection.state))
     select.expect(false, "state", suggest(selection.state, {states.begin(), states.end()}));
   if (selection == ContainerSelection())
     request.refuse("select",

@@ -200,7 +200,7 @@ ActionReply merge_nodes(const std::vector<NodeAnswer>& answers, const std::vecto
     const std::string why = failure_of(answer);
     if (!why.empty()) {
       // It may have been lost while it was being asked.
-      if (std::ranges::count(lost, answer.hostname, &LostNode::hostname) > 0) continue;
+      if (std::ranges::contains(lost, answer.hostname, &LostNode::hostname)) continue;
       rows.emplace_back(answer.hostname, dump_json(json{{"hostname", answer.hostname},
                                                         {"id", answer.node.hex()},
                                                         {"state", "not answering"},

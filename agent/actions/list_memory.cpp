@@ -1,7 +1,6 @@
 #include "agent/actions/list_memory.hpp"
 
 #include <algorithm>
-#include "base/contains.hpp"
 
 namespace dockherd::agent {
 
@@ -68,7 +67,8 @@ ActionReply ListMemory::merge(const std::vector<NodeAnswer>& answers,
 }
 
 void ListMemory::forget_others_than(const std::vector<NodeId>& nodes) {
-  std::erase_if(known_, [&nodes](const auto& each) { return !contains(nodes, each.first); });
+  std::erase_if(known_,
+                [&nodes](const auto& each) { return !std::ranges::contains(nodes, each.first); });
 }
 
 }  // namespace dockherd::agent

@@ -36,9 +36,11 @@ std::vector<std::string_view> move_fields(const MoveAction& action) {
   if (action.operation == switch_off) fields.emplace_back("guests");
   if (action.operation == move) fields.emplace_back("together");
   if (action.operation == update) fields.emplace_back("image");
-  if (action.is_about_a_container() || action.operation == drain)
-    fields.insert(fields.end(),
-                  {"to", "order", "force", "parallel", "interrupt", "precopy", "dry_run"});
+  if (action.is_about_a_container() || action.operation == drain) {
+    for (const char* field :
+         {"to", "order", "force", "parallel", "interrupt", "precopy", "dry_run"})
+      fields.emplace_back(field);
+  }
   return fields;
 }
 

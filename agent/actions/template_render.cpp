@@ -56,7 +56,7 @@ Result<json*> labels_to_fill(json& body) {
 void expand_values(json& value, const TemplateVariables& variables) {
   if (value.is_string()) {
     auto& text = value.get_ref<std::string&>();
-    if (text.find('{') != std::string::npos) text = expand(text, variables);
+    if (text.contains('{')) text = expand(text, variables);
   } else if (value.is_structured()) {
     for (json& item : value) expand_values(item, variables);
   }

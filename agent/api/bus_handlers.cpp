@@ -62,7 +62,6 @@ TimePoint BusHandlers::deadline_of(const bus::IncomingRequest& request,
 }
 
 asio::awaitable<bus::Reply> BusHandlers::handle(bus::IncomingRequest request) {
-  // Not "local ? co_await … : co_await …": g++ 12 destroys the chosen reply twice.
   request.body = with_id_of_endpoint(std::move(request.body), request.address);
   // Requests of other agents are in the audit log of the agent that the client called.
   const bool by_agent = request.local && herd_.nodes.find(request.from) != nullptr;

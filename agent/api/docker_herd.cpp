@@ -6,7 +6,6 @@
 #include "agent/runtime/create.hpp"
 #include "agent/state/await_containers.hpp"
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "docker_client/api_version.hpp"
 #include "engine_api/herd/docker_error.hpp"
@@ -275,7 +274,7 @@ Result<FoundContainer> DockerHerd::find_now(const std::string& reference) const 
   std::string name = found.reference;
   if (name.starts_with('/')) name.erase(0, 1);
   const auto& names = resolution.candidates.front().names;
-  const bool by_id = !contains(names, name);
+  const bool by_id = !std::ranges::contains(names, name);
   const std::string which = join(candidates) + (resolution.more ? " and more" : "");
   if (by_id) {
     return docker_error(

@@ -36,6 +36,7 @@ void HerdSurveyor::check_names(Survey& survey) const {
   std::vector<std::string> names;
   for (const auto& [name, containers] : herd_.name_collisions.standing()) {
     std::vector<std::string> hosts;
+    hosts.reserve(containers.candidates.size());
     for (const ContainerLocation& each : containers.candidates)
       hosts.push_back(herd_.hostname_of(each.node));
     std::ranges::sort(hosts);

@@ -1,10 +1,11 @@
 #include "agent/api/history_service.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/workloads/fields.hpp"
 #include "agent/history/history_answers.hpp"
 #include "agent/history/usage_table.hpp"
 #include "agent/store/agent_steps.hpp"
-#include "base/contains.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "compose/translation/project_names.hpp"
@@ -98,7 +99,8 @@ asio::awaitable<Result<json>> HistoryService::list_timeline(json fields, trust::
   query.project = project_in(given, caller);
   query.kind = given.text("kind");
   given.expect(
-      query.kind.empty() || contains(split_at("release failover problem change", " "), query.kind),
+      query.kind.empty() ||
+          std::ranges::contains(split_at("release failover problem change", " "), query.kind),
       "kind", "release, failover, problem or change");
   query.operator_name = operator_in(caller);
   if (const std::int64_t seconds = given.seconds("since"); seconds > 0)

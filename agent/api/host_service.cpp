@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/contains.hpp"
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
 #include "base/text.hpp"
@@ -161,7 +160,7 @@ ActionReply HostService::forget(const ForgetAction& action) {
   const json body{{"hostname", action.hostname},
                   {"state", "forgotten"},
                   {"known_here", is_known},
-                  {"listed", contains(herd_.listed_hosts, action.hostname)}};
+                  {"listed", std::ranges::contains(herd_.listed_hosts, action.hostname)}};
   herd_.bus.notify_all(std::string(topic_forgotten), dump_json(body));
   herd_.log->info("lost host forgotten host={}", loggable(action.hostname));
   return {200, body_envelope(herd_.settings.hostname, dump_json(body))};

@@ -128,8 +128,7 @@ asio::awaitable<Result<json>> RouteService::set_credentials(json fields) {
   const json& variables = member_at(fields, {"variables"});
   const auto texts = labels_in(variables);
   const auto is_variable = [](const auto& each) {
-    return !each.first.empty() && is_alphanumeric(each.first, "_") &&
-           each.second.find('\0') == std::string::npos;
+    return !each.first.empty() && is_alphanumeric(each.first, "_") && !each.second.contains('\0');
   };
   // The values are not shown, as they are secrets.
   if (!variables.is_object() || texts.size() != variables.size() ||

@@ -1,5 +1,7 @@
 #include "agent/api/volume_service.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/standby/cluster_files.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
@@ -7,7 +9,6 @@
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/state/older_hosts.hpp"
 #include "agent/store/split_guard.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
 #include "placement/schedule.hpp"
@@ -61,7 +62,7 @@ Error no_such_volume(const std::string& name) {
 }
 
 bool VolumeService::serves(const WorkloadAction& action) {
-  return contains(volume_actions, action.operation) ||
+  return std::ranges::contains(volume_actions, action.operation) ||
          (action.operation == "work" && find_text(action.fields, "step") == volume_step);
 }
 

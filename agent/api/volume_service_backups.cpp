@@ -1,9 +1,10 @@
 // The part of VolumeService that answers the actions about backups.
+#include <algorithm>
+
 #include "agent/api/volume_service.hpp"
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "agent/controllers/workloads/fields.hpp"
-#include "base/contains.hpp"
 #include "base/own_volumes.hpp"
 #include "base/text.hpp"
 #include "base/words.hpp"
@@ -20,7 +21,7 @@ constexpr const char* no_repository =
 
 Result<std::string> VolumeService::secret_for(const json& fields, const std::string& volume) const {
   Fields given(fields);
-  const std::string named = given.text("secret");
+  std::string named = given.text("secret");
   if (!given.verdict()) return given.verdict().error();
   if (named.empty()) {
     const GroupVersion group = book_.with_volume(volume);
@@ -53,7 +54,7 @@ asio::awaitable<Result<Snapshots>> VolumeService::snapshots(std::string volume, 
   auto all = co_await restic.snapshots();
   if (!all || !all->has_value()) co_return all;
   std::erase_if(**all, [&](const Snapshot& each) {
-    return (!volume.empty() && !contains(each.volumes, volume)) ||
+    return (!volume.empty() && !std::ranges::contains(each.volumes, volume)) ||
            (caller.role == trust::Role::operator_ && each.owner != caller.name);
   });
   co_return all;

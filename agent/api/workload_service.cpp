@@ -154,7 +154,7 @@ asio::awaitable<Result<json>> WorkloadService::serve(WorkloadAction action,
   }
   co_await herd_.clock.sleep_until(herd_.started + records_known_after);
   const std::string operation = action.operation, name = find_text(action.fields, "name");
-  const bool is_job = operation.find("job") != std::string::npos;
+  const bool is_job = operation.contains("job");
   auto serving =
       is_job ? jobs_.serve(std::move(action), caller) : clusters_.serve(std::move(action), caller);
   auto answer = co_await std::move(serving);

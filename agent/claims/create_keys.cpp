@@ -4,7 +4,6 @@
 
 #include "agent/actions/herd_client.hpp"
 #include "agent/state/reschedule_rules.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
@@ -304,7 +303,7 @@ Result<void> CreateKeys::arbiter_silence(const Use& use,
                                          const std::vector<std::string>& silent) const {
   for (const auto& [item, host] : use.given) {
     const bool is_here = !herd_.nodes.named(host).empty();
-    const bool answers = !contains(silent, host);
+    const bool answers = !std::ranges::contains(silent, host);
     if (is_here && answers) continue;
     return refused(503, "cannot check whether item " + std::to_string(item) +
                             " of this Idempotency-Key was created: it was given to " + host +
@@ -393,8 +392,7 @@ asio::awaitable<ActionReply> CreateKeys::find(FindKeyAction action, TimePoint de
     const auto owner = summary.labels.find(std::string(trust::owner_label));
     const bool is_his =
         action.user.empty() || (owner != summary.labels.end() && owner->second == action.user);
-    const bool retired =
-        !summary.names.empty() && summary.names.front().find(retired_mark) != std::string::npos;
+    const bool retired = !summary.names.empty() && summary.names.front().contains(retired_mark);
     if (!mark || mark->key != action.key || mark->user != action.user || !is_his || retired)
       continue;
     found.push_back(json{{"id", summary.id},

@@ -39,7 +39,7 @@ std::string without_credentials(std::string text, const OutsideProgram& program)
 bool has_written(const std::string& log, const std::string& text) {
   if (text.empty()) return false;
   const auto output = read_text_file(log, limits::json_bytes);
-  return output && output->find(text) != std::string::npos;
+  return output && output->contains(text);
 }
 
 }  // namespace

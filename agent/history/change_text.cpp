@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/split.hpp"
 #include "engine_api/herd/docker_routes.hpp"
 
@@ -11,7 +10,7 @@ namespace dockherd::agent {
 namespace {
 
 bool is_among(std::string_view word, std::string_view words) {
-  return contains(split_at(words, " "), word);
+  return std::ranges::contains(split_at(words, " "), word);
 }
 
 std::optional<UserChange> change_by_action(const http_api::AuditEntry& entry) {

@@ -5,7 +5,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <boost/asio/ip/v6_only.hpp>
-#include "base/contains.hpp"
 #include "base/with_deadline.hpp"
 
 namespace dockherd::agent {
@@ -36,7 +35,7 @@ std::map<std::uint16_t, std::uint16_t> DatagramRelay::serve(
     if (!stays) served.second->socket.close(ignored);
     const auto& targets = served.second->targets;
     for (const auto& [from, client] : served.second->clients) {
-      const bool is_there = contains(targets, client->target);
+      const bool is_there = std::ranges::contains(targets, client->target);
       if (!is_there && !(stays && kept.contains(client->target.container)))
         client->socket.close(ignored);
     }

@@ -94,7 +94,7 @@ void HaproxyRelay::resume(const RelayState& before, const IngressPlan& plan,
 
 asio::awaitable<Result<void>> HaproxyRelay::serve(IngressPlan plan) {
   if (auto made = make_directory(); !made) co_return made;
-  plan.is_https_taken = plan.is_https_taken || in_use_.find("tcp:443") != std::string::npos;
+  plan.is_https_taken = plan.is_https_taken || in_use_.contains("tcp:443");
   net::NetRequest request = local_ports_request(plan);
   const auto local = co_await links_.ask(std::move(request));
   // The ports work all the same, also with the dockherd-net of an earlier release.

@@ -106,8 +106,8 @@ class Planner {
       if (targets.empty()) continue;
       const model::ServedContainer& first = *known_.at(targets.front().container);
       const auto published = std::ranges::find(first.ports, port.port, &model::PublishedPort::host);
-      const bool is_direct = std::ranges::count(first.addresses, targets.front().address,
-                                                &model::NetworkAddress::address) > 0;
+      const bool is_direct = std::ranges::contains(first.addresses, targets.front().address,
+                                                   &model::NetworkAddress::address);
       plan.inside[port] = {is_direct ? targets.front().address : stand_in_address,
                            published->container};
       if (has_any_of(targets, model::Exposure::private_ports)) plan.private_ports.insert(port);
@@ -162,8 +162,8 @@ class Planner {
         claims_.owner_of(wildcard) != owner)
       return;
     if (!is_allowed) plan.uncertified.insert(name);
-    if (std::ranges::count(owned, model::Exposure::all_private, &model::ServedContainer::exposure) >
-        0)
+    if (std::ranges::contains(owned, model::Exposure::all_private,
+                              &model::ServedContainer::exposure))
       plan.private_names.insert(name);
     const auto& targets = plan.web[name] =
         best_of(std::move(candidates), owner, Fitness::agent_away);

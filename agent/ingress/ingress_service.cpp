@@ -9,7 +9,6 @@
 #include "agent/ingress/route_limit.hpp"
 #include "agent/ingress/route_ports.hpp"
 #include "agent/ingress/route_rights.hpp"
-#include "base/contains.hpp"
 #include "base/fnv1a.hpp"
 #include "base/hex.hpp"
 #include "base/host_names.hpp"
@@ -332,7 +331,7 @@ Result<void> IngressService::take(const NodeId& from, const std::string& notice)
 
 bool IngressService::is_free(std::uint16_t port, bool is_udp) const {
   const bool is_chosen = std::ranges::any_of(
-      chosen_, [port](const auto& entry) { return contains(entry.second, port); });
+      chosen_, [port](const auto& entry) { return std::ranges::contains(entry.second, port); });
   if (is_chosen || table_.has_port(port, is_udp)) return false;
   const auto& executor = herd_.tasks.executor();
   return is_udp ? can_bind<asio::ip::udp>(executor, port) : can_bind<asio::ip::tcp>(executor, port);

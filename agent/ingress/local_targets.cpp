@@ -1,6 +1,7 @@
 #include "agent/ingress/local_targets.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 
 namespace dockherd::agent {
@@ -9,7 +10,7 @@ namespace {
 
 bool gets_direct_clients(const IngressPlan& plan, const LocalTarget& local) {
   const auto targets = plan.ports.find(local.published);
-  return targets != plan.ports.end() && contains(targets->second, local.target) &&
+  return targets != plan.ports.end() && std::ranges::contains(targets->second, local.target) &&
          !plan.private_ports.contains(local.published);
 }
 

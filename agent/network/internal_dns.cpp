@@ -42,7 +42,7 @@ bool has_fallback_server(const json& container) {
 /// resolver, whose "no such name" can arrive first.
 std::string race_warning(const json& joined, const std::vector<OwnNetwork>& networks) {
   for (const auto& [name, endpoint] : joined.items()) {
-    if (name != "bridge" && std::ranges::count(networks, name, &OwnNetwork::name) == 0)
+    if (name != "bridge" && !std::ranges::contains(networks, name, &OwnNetwork::name))
       return "programs that use musl, as on Alpine, can fail to resolve containers in its "
              "network " +
              name + ". Add a herd-wide network that is not internal, and make that its first one";

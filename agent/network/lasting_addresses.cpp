@@ -1,7 +1,8 @@
 #include "agent/network/lasting_addresses.hpp"
 
+#include <algorithm>
+
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/move_names.hpp"
 #include "base/service_names.hpp"
@@ -53,7 +54,7 @@ std::string former_addresses_after(const json& inspection, const std::string& na
     const json& endpoint = member_at(inspection, {"NetworkSettings", "Networks", network});
     std::vector<std::string> addresses = former_addresses_in(inspection, network);
     const std::string own = find_text(endpoint, "IPAddress");
-    if (!own.empty() && !contains(addresses, own) &&
+    if (!own.empty() && !std::ranges::contains(addresses, own) &&
         member_at(endpoint, {"IPPrefixLen"}) <= longest_prefix_with_room)
       addresses.push_back(own);
     if (addresses.size() > most_former_addresses) addresses.erase(addresses.begin() + 1);

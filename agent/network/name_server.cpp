@@ -85,7 +85,7 @@ asio::awaitable<Result<NamesPort::Gateways>> NameServer::tell(NamesUpdate update
   forwarder_.follow_table(clock_.now() - *first_told_ >= herd_is_heard_in);
   if (update.networks) {
     std::erase_if(served_, [&update](const auto& served) {
-      if (std::ranges::count(*update.networks, served.second->network) > 0) return false;
+      if (std::ranges::contains(*update.networks, served.second->network)) return false;
       boost::system::error_code ignored;
       served.second->udp.close(ignored);
       served.second->tcp.close(ignored);
@@ -149,7 +149,7 @@ const NameAsker* NameServer::asker_at(const Served& served, const std::string& a
     return found == askers.end() ? nullptr : &found->second;
   }
   for (const auto& [id, asker] : askers) {
-    if (asker.gateway == served.network.gateway && std::ranges::count(asker.addresses, address) > 0)
+    if (asker.gateway == served.network.gateway && std::ranges::contains(asker.addresses, address))
       return &asker;
   }
   return nullptr;
@@ -191,8 +191,8 @@ NameServer::Reply NameServer::answer(const Served& served, std::string_view mess
   std::shuffle(found.addresses.begin(), found.addresses.end(), random_);
   Reply reply{encode_dns_answer(*question, found, longest), is_early};
   if (!found.is_refused) return reply;
-  const bool may_be_ours = question->name.find('.') == std::string::npos ||
-                           question->name.ends_with("." + served.network.name);
+  const bool may_be_ours =
+      !question->name.contains('.') || question->name.ends_with("." + served.network.name);
   reply.is_early =
       (may_be_ours && is_young) || (asker == nullptr && (may_be_ours || outside_.need_the_agent()));
   if (is_redirected && asker->is_forwarded) reply.servers.push_back(asker->redirected_server);

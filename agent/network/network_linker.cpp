@@ -6,7 +6,6 @@
 
 #include "agent/state/docker_watcher.hpp"
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/network_names.hpp"
 #include "base/split.hpp"
 #include "base/text_file.hpp"
@@ -287,7 +286,7 @@ asio::awaitable<Result<void>> NetworkLinker::close_agents_ports() {
     // In a tunnel the agents have other addresses.
     const auto outside = net::plain_address(status.host_address);
     if (!request.bridges.empty() && outside && outside->is_v4() && !outside->is_loopback() &&
-        std::ranges::count(request.hosts, *outside) == 0)
+        !std::ranges::contains(request.hosts, *outside))
       request.hosts.push_back(*outside);
   }
   std::string text = net::encode_request(net::NetRequest(request));
@@ -325,7 +324,7 @@ net::ConnectBridge NetworkLinker::wanted_for(const OwnNetwork& network) const {
   wanted.others.erase(std::unique(wanted.others.begin(), wanted.others.end()), wanted.others.end());
   for (const LinkedHost& host : hosts_.gone()) {
     const auto address = inside(host.address, host.key);
-    const bool is_back = address && contains(wanted.others, *address);
+    const bool is_back = address && std::ranges::contains(wanted.others, *address);
     if (address && !is_back && *address != wanted.self) wanted.gone.push_back(*address);
   }
   return wanted;

@@ -1,8 +1,9 @@
 #include "agent/network/network_service.hpp"
 
+#include <algorithm>
+
 #include "agent/network/link_mtu.hpp"
 #include "agent/state/docker_watcher.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/served_names.hpp"
@@ -82,7 +83,7 @@ void NetworkService::own_changed() {
   NetworksNotice change;
   for (const OwnNetwork& network : linker_.own()) {
     const LinkedNetwork own{network.vni, network.name, network.gateway};
-    if (!contains(before, own)) change.networks.push_back(own);
+    if (!std::ranges::contains(before, own)) change.networks.push_back(own);
   }
   for (const LinkedNetwork& known : before) {
     const OwnNetwork* own = linker_.own(known.name);

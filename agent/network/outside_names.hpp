@@ -20,8 +20,7 @@ class OutsideNames {
   /// Whether containers may depend on the agent to ask one of them.
   bool need_the_agent() {
     return !servers().loopback.empty() ||
-           (!servers().reachable.empty() &&
-            servers().reachable.front().find(':') != std::string::npos);
+           (!servers().reachable.empty() && servers().reachable.front().contains(':'));
   }
 
   /// The answer of the first of these servers that gives one; else empty.

@@ -1,6 +1,5 @@
 #include "agent/network/own_networks.hpp"
 
-#include <bit>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/network_v4.hpp>
 #include <sstream>
@@ -26,7 +25,7 @@ void read_ipam(std::string_view ipam, OwnNetwork& network) {
   for (const std::string_view text : *pools) {
     const auto pool = ObjectText::sliced(text);
     const std::string subnet = pool ? string_of(pool->find("Subnet")).value_or("") : "";
-    if (subnet.empty() || subnet.find(':') != std::string::npos) continue;
+    if (subnet.empty() || subnet.contains(':')) continue;
     network.subnet = subnet;
     network.gateway = string_of(pool->find("Gateway")).value_or("");
     network.range = string_of(pool->find("IPRange")).value_or(subnet);
@@ -139,7 +138,7 @@ std::vector<std::string> read_routes(std::string_view routes) {
     if (!words || mask == 0 || is_dockers) continue;
     // The kernel prints addresses as numbers in the machine's byte order.
     if constexpr (std::endian::native == std::endian::little) {
-      destination = __builtin_bswap32(destination);
+      destination = std::byteswap(destination);
     }
     const auto bits = static_cast<unsigned short>(std::popcount(mask));
     subnets.push_back(

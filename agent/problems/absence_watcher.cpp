@@ -1,6 +1,6 @@
 #include "agent/problems/absence_watcher.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
 
 namespace dockherd::agent {
 
@@ -62,7 +62,7 @@ AbsentHosts AbsenceWatcher::absent_hosts() const {
     const auto left = recent_departures_.find(name);
     host.has_just_left = left != recent_departures_.end() &&
                          herd_.clock.now() - left->second < departure_reported_within;
-    host.is_listed = contains(listed, name);
+    host.is_listed = std::ranges::contains(listed, name);
     host.is_needed =
         host.reason == Reason::lost || host.is_listed || services_.used_hosts().contains(name);
   }

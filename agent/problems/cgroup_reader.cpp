@@ -1,5 +1,6 @@
 #include "agent/problems/cgroup_reader.hpp"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <fstream>
@@ -67,7 +68,7 @@ void CgroupReader::find_parent(const std::string& container) {
        end;
        each != end; each.increment(failure)) {
     if (each.depth() == max_cgroup_depth) each.disable_recursion_pending();
-    if (std::ranges::count(names, each->path().filename().native()) == 0) continue;
+    if (!std::ranges::contains(names, each->path().filename().native())) continue;
     parent_ = each->path().parent_path().lexically_relative(top);
     return;
   }

@@ -32,7 +32,7 @@ Problem problem_of_fault(const ContainerFault& fault) {
 /// 0, 137 and 143 are the exit codes of a container that has finished or was stopped.
 bool has_crashed_for_good(const docker_client::ContainerSummary& container) {
   const auto has_status = [&container](const char* status) {
-    return container.raw.find(status) != std::string::npos;
+    return container.raw.contains(status);
   };
   return container.state == "exited" && !has_status("Exited (0)") && !has_status("Exited (137)") &&
          !has_status("Exited (143)");
@@ -105,8 +105,8 @@ void ContainerProblems::note_listed(const docker_client::ContainerSummary& conta
   crashed_containers_.erase(container.id);
   if (has_crashed_for_good(container)) crashed_containers_.insert(container.id);
   databases_.erase(container.id);
-  const bool publishes = container.raw.find("\"PublicPort\"") != std::string::npos ||
-                         container.labels.contains(service_task_label);
+  const bool publishes =
+      container.raw.contains("\"PublicPort\"") || container.labels.contains(service_task_label);
   if (container.state != "running" || !publishes || databases_.size() >= max_container_problems)
     return;
   json entry = json_or_null(container.raw);

@@ -136,7 +136,7 @@ std::optional<Problem> check_daemon(const HostHealth& report) {
   if (report.state != "daemon down") return std::nullopt;
   // Agents of all releases report only the error's text.
   const bool is_hung = report.error.ends_with("in time");
-  const bool is_denied = report.error.find("denied") != std::string::npos;
+  const bool is_denied = report.error.contains("denied");
   Problem problem =
       make_problem(problem_kinds::docker_down, report.hostname, Severity::error,
                    report.hostname + ": daemon down (" + report.error + ")",

@@ -60,8 +60,7 @@ void check_host_networks(const HealthByHost& reports, const HostHealth& report, 
 
 void check_served_ports(const HostHealth& report, Survey& survey) {
   if (report.ports_do_not_answer.empty()) return;
-  const bool lacks_haproxy =
-      report.ports_do_not_answer.find("haproxy is not installed") != std::string::npos;
+  const bool lacks_haproxy = report.ports_do_not_answer.contains("haproxy is not installed");
   survey
       .add(make_problem(
           problem_kinds::ports_not_served, report.hostname, Severity::warning,

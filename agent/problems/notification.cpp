@@ -56,8 +56,7 @@ std::string escaped_for_slack(char c) {
 }
 
 std::string escaped_for_discord(char c) {
-  return (std::string_view(R"(\*_~`|<>#-[]:@)").find(c) == std::string_view::npos ? "" : "\\") +
-         as_plain_text(c);
+  return (!std::string_view(R"(\*_~`|<>#-[]:@)").contains(c) ? "" : "\\") + as_plain_text(c);
 }
 
 /// Valid UTF-8 of at most `limit` bytes. It is never cut within a character or its escape.

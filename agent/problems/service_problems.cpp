@@ -107,7 +107,7 @@ std::string volume_problem_with(const std::string& reason, const Survey& survey)
   for (auto each = all.lower_bound(problem_id(problem_kinds::volume_at_risk, ""));
        each != all.end() && each->second.kind == problem_kinds::volume_at_risk.name; ++each) {
     const auto& [id, problem] = *each;
-    if (!reason.empty() && problem.cause.find(reason) != std::string::npos)
+    if (!reason.empty() && problem.cause.contains(reason))
       return problem.caused_by.empty() ? id : problem.caused_by;
   }
   return "";

@@ -101,6 +101,7 @@ void check_volume_conflicts(const std::vector<VolumeConflict>& conflicts, Survey
   for (const VolumeConflict& conflict : conflicts) {
     const std::string& name = conflict.name;
     std::vector<std::string> places;
+    places.reserve(conflict.sizes.size());
     for (const auto& [host, bytes] : conflict.sizes)
       places.push_back(host + " (" + size_text(bytes) + ")");
     if (places.size() == 1) {

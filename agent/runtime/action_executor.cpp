@@ -154,13 +154,8 @@ asio::awaitable<ActionReply> ActionExecutor::act(ContainerAction action, TimePoi
   if (const auto error = cannot_signal(action)) co_return failure(*error);
   const std::string id = action.ids.front();
   const bool changes = changes_container(action.operation);
-  // Not "changes ? co_await … : co_await …": g++ 12 destroys the chosen one twice.
-  Result<DockerResponse> response = DockerResponse();
-  if (changes) {
-    response = co_await call_while_up(action, deadline);
-  } else {
-    response = co_await call_for(action, deadline);
-  }
+  Result<DockerResponse> response =
+      changes ? co_await call_while_up(action, deadline) : co_await call_for(action, deadline);
   const bool removes = action.operation == ContainerOperation::remove ||
                        action.operation == ContainerOperation::shutdown;
   if (changes) {

@@ -71,7 +71,7 @@ asio::awaitable<Result<AddressGuard::Ticket>> AddressGuard::claim(std::uint32_t 
       const auto own = co_await inspect(container);
       const auto replaced =
           superseded_ids(own ? text_at(*own, {"Config", "Labels", supersedes_label}) : "");
-      if (std::ranges::count(replaced, holder->container) > 0) co_return Ticket();
+      if (std::ranges::contains(replaced, holder->container)) co_return Ticket();
       co_return address_in_use(address, "is " + holder->names.front() + "'s");
     }
     if (ticket) co_return ticket;

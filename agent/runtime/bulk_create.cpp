@@ -298,7 +298,7 @@ Result<CreateOneAction> BulkCreate::action_for(const BulkItem& item,
   action.start = plan_.start;
   if (!plan_.caller.name.empty()) action.user = plan_.caller;
   action.headers = plan_.headers;
-  if (item.max_load) action.max_load = *item.max_load;
+  action.max_load = item.max_load;
   return action;
 }
 

@@ -46,7 +46,7 @@ asio::awaitable<void> ClientDrain::drain_leaving(std::string container, Duration
   co_await barrier_.wait_for_all_hosts();
   TimePoint not_before = herd_.clock.now();
   const auto endpoints = networks_.directory().endpoints_of(herd_.self(), container);
-  if (std::ranges::count(endpoints, "", &Endpoint::virtual_address) > 0)
+  if (std::ranges::contains(endpoints, "", &Endpoint::virtual_address))
     not_before += name_cache_time;
   co_await wait_for_clients(std::move(container), timeout, not_before);
 }

@@ -46,7 +46,7 @@ std::string refused_host(const std::string& hostname, const std::string& reason)
 std::vector<std::string> CreatePreview::taken_names(const BulkPlan& plan) const {
   std::vector<std::string> taken;
   // It is not known yet which container goes to which host.
-  if (plan.overrides.name.find("{hostname}") != std::string::npos) return taken;
+  if (plan.overrides.name.contains("{hostname}")) return taken;
   TemplateVariables item = plan.variables;
   for (item.n = 1; item.n <= plan.instances; ++item.n) {
     const auto name = render_name(plan.overrides, item);

@@ -1,5 +1,7 @@
 #include "agent/runtime/volume_book.hpp"
 
+#include <algorithm>
+
 #include "base/move_names.hpp"
 #include "placement/create_rules.hpp"
 
@@ -75,7 +77,7 @@ std::set<std::string> VolumeBook::images() const {
 
 bool VolumeBook::is_left_behind(const std::string& container) const {
   const auto has_it = [&container](const FormerHost& former) {
-    return std::ranges::count(former.containers, container) > 0;
+    return std::ranges::contains(former.containers, container);
   };
   return std::ranges::any_of(groups_, [&has_it](const auto& each) {
     return std::ranges::any_of(each.second->former, has_it);

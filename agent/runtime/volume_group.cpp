@@ -18,6 +18,7 @@ placement::VolumePolicy VolumeGroup::policy() const {
 
 std::string VolumeGroup::names() const {
   std::vector<std::string> all;
+  all.reserve(volumes.size());
   for (const auto& [name, volume] : volumes)
     all.push_back(is_anonymous_volume(name) ? name.substr(0, 12) : name);
   return join(all);

@@ -1,6 +1,7 @@
 #include "agent/runtime/volume_mounts.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 #include "placement/create_rules.hpp"
@@ -16,7 +17,7 @@ VolumeMounts volume_mounts_in(const json& body, bool with_folders) {
     const auto parts = split_at(bind, ":");
     if (parts.size() >= 2 && counts(parts[0]))
       volumes[std::string(parts[0])] |=
-          parts.size() == 2 || !contains(split_at(parts[2], ","), "ro");
+          parts.size() == 2 || !std::ranges::contains(split_at(parts[2], ","), "ro");
   }
   for (const json& mount : member_at(body, {"HostConfig", "Mounts"})) {
     const std::string name = find_text(mount, "Source");

@@ -17,7 +17,7 @@ bool status_counts_seconds(std::string_view entry) {
   const auto begin = entry.find(key);
   if (begin == std::string_view::npos) return false;
   const auto end = entry.find('"', begin + key.size());
-  return entry.substr(begin, end - begin).find("second") != std::string_view::npos;
+  return entry.substr(begin, end - begin).contains("second");
 }
 
 bool is_running(std::string_view state) {

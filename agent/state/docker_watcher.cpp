@@ -5,7 +5,6 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <set>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 #include "base/with_deadline.hpp"
@@ -62,7 +61,7 @@ bool changes_listing(std::string_view action) {
       "create", "start",   "die",    "stop",    "kill", "destroy",      "rename",
       "pause",  "unpause", "update", "restart", "oom",  "health_status"};
   const std::string_view kind = action.substr(0, action.find(':'));
-  return contains(changing, kind);
+  return std::ranges::contains(changing, kind);
 }
 
 }  // namespace
@@ -297,7 +296,8 @@ void DockerWatcher::on_event(std::string_view line) {
 /// The daemon's list shows a container's networks, and its image's name as long as the image has
 /// that name. So these events change the list, too.
 void DockerWatcher::note_surroundings(const docker_client::DockerEvent& event) {
-  if (event.type == "image" && contains(split_at("load pull import tag", " "), event.action))
+  if (event.type == "image" &&
+      std::ranges::contains(split_at("load pull import tag", " "), event.action))
     herd_.events.image_added.emit();
   if (event.type == "image" && (event.action == "pull" || event.action == "load"))
     herd_.events.image_received.emit(event.id);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/json_fields.hpp"
 #include "base/json_path.hpp"
@@ -47,7 +46,7 @@ json aliases_without(const json& aliases, const std::string& id) {
 /// Whether a daemon has filled in these masked or read-only paths. Its list differs by version and
 /// host, but always has the `usual` ones, and none outside of /proc and /sys.
 bool is_daemons_list(const json& paths, std::initializer_list<const char*> usual) {
-  const auto is_listed = [&paths](const char* path) { return contains(paths, path); };
+  const auto is_listed = [&paths](const char* path) { return std::ranges::contains(paths, path); };
   const auto is_of_kernel = [](const json& path) {
     const std::string text = path.is_string() ? path.get<std::string>() : "";
     return text.starts_with("/proc/") || text.starts_with("/sys/");
@@ -93,7 +92,7 @@ bool has_reschedule_policy(const std::map<std::string, std::string>& labels,
   const auto stored = labels.find(policies_label);
   if (stored == labels.end()) return false;
   const auto list = parse_json(stored->second);
-  return list && list->is_array() && contains(*list, policy);
+  return list && std::ranges::contains(strings_in(*list), policy);
 }
 
 void drop_supersedes(json& body) {

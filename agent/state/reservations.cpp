@@ -5,7 +5,6 @@
 
 #include "agent/state/reschedule_rules.hpp"
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -256,7 +255,7 @@ asio::awaitable<void> Reservations::leave_out_ports_of_image(
   const auto of_image =
       placement::exposed_ports(member_at(docker_client::json_in(response), {"Config"}));
   std::erase_if(exposed, [&of_image](const placement::PortClaim& claim) {
-    return contains(of_image, claim);
+    return std::ranges::contains(of_image, claim);
   });
 }
 

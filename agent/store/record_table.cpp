@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "agent/store/agent_steps.hpp"
-#include "base/contains.hpp"
 
 namespace dockherd::agent {
 
@@ -206,7 +205,7 @@ void RecordTable::compare_copies() {
       replicas_.drop(*known);
   }
   for (const Version& record : with_replicas()) {
-    if (record->is_sure && contains(record->hosts, self)) replicas_.catch_up(*record);
+    if (record->is_sure && std::ranges::contains(record->hosts, self)) replicas_.catch_up(*record);
   }
 }
 

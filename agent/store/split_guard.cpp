@@ -1,8 +1,9 @@
 #include "agent/store/split_guard.hpp"
 
+#include <algorithm>
+
 #include "agent/state/reschedule_rules.hpp"
 #include "agent/store/agent_steps.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -67,7 +68,8 @@ bool is_on_larger_side(const Herd& herd, const Store& store, std::vector<std::st
   for (const Store::Version& record : store.all())
     keepers.insert(record->hosts.begin(), record->hosts.end());
   for (const std::string& host : keepers)
-    if (!contains(here, host) && !contains(lost, host) && !store.is_forgotten(host))
+    if (!std::ranges::contains(here, host) && !std::ranges::contains(lost, host) &&
+        !store.is_forgotten(host))
       lost.push_back(host);
   // The first of two hosts wins a tie, but not if it may have been forgotten while it was down.
   return (lost.empty() || store.has_met_a_peer()) && may_reschedule(here, lost);

@@ -1,11 +1,11 @@
 #include "agent/store/store.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
 
 namespace dockherd::agent {
 
 bool Store::needs_catching_up(const Record& record) const {
-  return replicas_.can_vote() && contains(record.hosts, herd_.settings.hostname) &&
+  return replicas_.can_vote() && std::ranges::contains(record.hosts, herd_.settings.hostname) &&
          !replicas_.is_reliable(record.key);
 }
 
@@ -27,8 +27,8 @@ StoreHealth Store::health() const {
                 [&](const auto& name) { return present.contains(name) || is_forgotten(name); });
   for (const Version& record : all()) {
     for (const std::string& name : former_names) {
-      if (contains(record->hosts, name) ||
-          contains(strings_in(member_at(record->body, {"used"})), name))
+      if (std::ranges::contains(record->hosts, name) ||
+          std::ranges::contains(strings_in(member_at(record->body, {"used"})), name))
         health.former_name = name;
     }
     health.has_records_in_labels |=

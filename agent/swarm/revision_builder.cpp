@@ -16,7 +16,6 @@
 #include "agent/runtime/volume_mounts.hpp"
 #include "agent/state/older_hosts.hpp"
 #include "agent/swarm/service_warnings.hpp"
-#include "base/contains.hpp"
 #include "base/network_names.hpp"
 #include "base/object_text.hpp"
 #include "base/route_labels.hpp"
@@ -41,7 +40,7 @@ bool was_used_unchecked(const Service& service, const trust::OwnedObject& object
   return std::ranges::any_of(service.revisions, [&object](const auto& each) {
     const TaskRevision& revision = each.second;
     if (revision.checks_owners) return false;
-    if (object.kind == "network") return contains(networks_of(revision), object.name);
+    if (object.kind == "network") return std::ranges::contains(networks_of(revision), object.name);
     if (object.kind == "volume")
       return volume_mounts_in(mounts_body_of(revision)).contains(object.name);
     if (object.kind == "image") return revision.task.image == object.name;
@@ -244,7 +243,7 @@ asio::awaitable<Result<void>> RevisionBuilder::check_foreign_objects(const Servi
     if (may) continue;
     if (!built.predates_owner_checks && !was_used_unchecked(service, object)) co_return may;
     built.revision.checks_owners = false;
-    if (!contains(built.warnings, may.error().message))
+    if (!std::ranges::contains(built.warnings, may.error().message))
       built.warnings.push_back(may.error().message);
   }
   co_return Result<void>();
@@ -300,7 +299,7 @@ void RevisionBuilder::add_warnings(const Service& service, BuiltRevision& built)
   std::vector<std::string> known;  // An update does not repeat these.
   if (!service.revision.empty()) known = warnings_about(service.name, service.current(), access);
   for (const std::string& warning : warnings_about(service.name, built.revision, access)) {
-    if (!contains(known, warning)) built.warnings.push_back(warning);
+    if (!std::ranges::contains(known, warning)) built.warnings.push_back(warning);
   }
   if (auto warning = agent_port_warning(built.revision, herd_.settings.http_address);
       !warning.empty())

@@ -9,7 +9,6 @@
 #include "agent/swarm/object_lookup.hpp"
 #include "agent/swarm/project_tokens.hpp"
 #include "agent/swarm/swarm_roles.hpp"
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/project_labels.hpp"
 #include "base/swarm_paths.hpp"
@@ -206,7 +205,7 @@ asio::awaitable<Result<void>> SwarmApi::release_network(std::string name) {
     const Service& service = *each.second.service;
     return std::ranges::any_of(service.tasks, [&](const ServiceTask& task) {
       return task.gone == 0 && !herd_.nodes.named(task.host).empty() &&
-             contains(networks_of(service.revision_of(task)), name);
+             std::ranges::contains(networks_of(service.revision_of(task)), name);
     });
   };
   for (const TimePoint deadline = herd_.clock.now() + longest_wait_for_tasks;;) {

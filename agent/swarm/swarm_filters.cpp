@@ -13,7 +13,7 @@ Result<SwarmFilters> SwarmFilters::read(const engine_api::Query& query,
   auto read = engine_api::read_filters(engine_api::query_value(query, "filters").value_or(""));
   if (!read) return read.error();
   for (const auto& [key, values] : read->items()) {
-    if (std::ranges::count(known, key) == 0)
+    if (!std::ranges::contains(known, key))
       return Error(errc::bad_request, "invalid filter '" + shortened(key, 60) + "'");
   }
   SwarmFilters filters;

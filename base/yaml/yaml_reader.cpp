@@ -7,7 +7,6 @@
 #include <sstream>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -154,7 +153,7 @@ YamlReader::YamlReader(const YAML::Node& node, std::string file, std::string whe
     if (!entry.first.IsScalar()) wrong_at(entry.first, "a key", "a word");
     const std::string& key = entry.first.Scalar();
     const std::string name = where_ + key;
-    if (!contains(known, key))
+    if (!std::ranges::contains(known, key))
       fail(entry.first, name,
            "unknown key " + quote_json(name) + ", expected " + suggest(key, known));
     if (!seen.insert(key).second)

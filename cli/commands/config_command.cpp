@@ -33,8 +33,7 @@ class ConfigCommand final : public HerdCommand {
       value = parsed ? *parsed : json(*value_);
     }
     const auto code = change_settings(herd, json{{"setting/" + key_, value}});
-    if (!code && value.is_string() &&
-        code.error().message.find("whole number") != std::string::npos)
+    if (!code && value.is_string() && code.error().message.contains("whole number"))
       return complain(code.error().message + "; times are in milliseconds, without a unit",
                       exit_code::usage);
     if (!code) return complain(code.error());

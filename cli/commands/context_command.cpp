@@ -87,6 +87,7 @@ void ContextCommand::declare(CLI::App& app) {
 bool ContextCommand::knows(const Contexts& contexts, const std::string& name) const {
   if (contexts.known.contains(name)) return true;
   std::vector<std::string_view> names;
+  names.reserve(contexts.known.size());
   for (const auto& [known, context] : contexts.known) names.emplace_back(known);
   complain(names.empty() ? "there are no contexts; create one with \"dockherd context create\""
                          : "there is no context \"" + name + "\", expected " + suggest(name, names),

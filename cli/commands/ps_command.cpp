@@ -98,8 +98,7 @@ class PsCommand final : public HerdCommand {
         if (all_) listing.rows.push_back(container_row(entry, flags_.whole, now));
       }
     }
-    const bool shows_sizes =
-        sizes_ || flags_.format.value_or("").find(".Size") != std::string::npos;
+    const bool shows_sizes = sizes_ || flags_.format.value_or("").contains(".Size");
     if (shows_sizes && !flags_.quiet) {
       if (auto added = add_sizes(herd, listing); !added) return complain(added.error());
     }

@@ -1,7 +1,8 @@
 #include "cli/containers/container_rows.hpp"
 
+#include <algorithm>
+
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/size_text.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
@@ -78,13 +79,13 @@ std::string ports_text(const json& ports, const std::string& host_address) {
     if (const json& published = member(port, "PublicPort"); published.is_number()) {
       std::string address = text_member(port, "IP");
       if (model::is_every_address(address) && !host_address.empty()) address = host_address;
-      const bool brackets = address.find(':') != std::string::npos;
+      const bool brackets = address.contains(':');
       text.append(brackets ? "[" : "").append(address).append(brackets ? "]:" : ":");
       text.append(dump_json(published)).append("->");
     }
     text.append(dump_json(member(port, "PrivatePort"))).append("/");
     text.append(text_member(port, "Type"));
-    if (!contains(shown, text)) shown.push_back(text);
+    if (!std::ranges::contains(shown, text)) shown.push_back(text);
   }
   return join(shown);
 }

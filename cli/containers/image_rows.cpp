@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 
-#include "base/contains.hpp"
 #include "base/size_text.hpp"
 #include "cli/output/json_access.hpp"
 #include "docker_client/image_version.hpp"
@@ -56,7 +55,7 @@ std::vector<std::string> without(const std::vector<std::string>& all,
                                  const std::vector<std::string>& some) {
   std::vector<std::string> left;
   std::copy_if(all.begin(), all.end(), std::back_inserter(left),
-               [&some](const auto& host) { return !contains(some, host); });
+               [&some](const auto& host) { return !std::ranges::contains(some, host); });
   return left;
 }
 

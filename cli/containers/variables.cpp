@@ -9,8 +9,7 @@ namespace dockherd::cli {
 std::vector<std::string> with_own_values(const std::vector<std::string>& variables) {
   std::vector<std::string> found;
   for (const std::string& variable : variables) {
-    const bool has_value =
-        variable.find('=') != std::string::npos || placement::is_placement_rule(variable);
+    const bool has_value = variable.contains('=') || placement::is_placement_rule(variable);
     const char* own = has_value ? nullptr : std::getenv(variable.c_str());
     if (own != nullptr) {
       found.push_back(variable + "=" + own);

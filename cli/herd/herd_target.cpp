@@ -29,6 +29,7 @@ Error unknown_context(const std::string& name, const Contexts& contexts) {
                                    name + " --herd ADDRESS\" makes it"};
   }
   std::vector<std::string_view> names;
+  names.reserve(contexts.known.size());
   for (const auto& [known, context] : contexts.known) names.emplace_back(known);
   return {errc::bad_request,
           "there is no context \"" + name + "\", expected " + suggest(name, names)};

@@ -74,12 +74,12 @@ Result<void> wait_until_it_sees(const Server& server, const std::vector<std::str
     const auto seen = hosts_seen_by(*server.remote);
     std::vector<std::string> missing = hosts;
     std::erase_if(missing, [&seen](const std::string& host) {
-      return seen && std::ranges::count(*seen, host) > 0;
+      return seen && std::ranges::contains(*seen, host);
     });
     if (missing.empty()) return {};
     if (std::chrono::steady_clock::now() < deadline) continue;
     if (!seen) return seen.error();
-    if (std::ranges::count(missing, own) > 0)
+    if (std::ranges::contains(missing, own))
       return Error(errc::declined,
                    "the agent on " + own +
                        " does not reach its Docker daemon: see \"dockherd doctor\" there");

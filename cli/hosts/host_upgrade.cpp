@@ -32,6 +32,7 @@ Result<std::vector<std::string>> destinations_of(const HostOptions& options) {
                                  : Result<std::vector<std::string>>(options.hosts);
   const json& listed = cli::member(*settings, "hosts");
   std::vector<std::string> destinations;
+  destinations.reserve(options.hosts.size());
   for (const std::string& host : options.hosts)
     destinations.push_back(listed.contains(host) ? text_member(listed[host], "ssh") : host);
   if (!options.hosts.empty()) return destinations;
@@ -49,7 +50,7 @@ Result<bool> has_newer(const Server& server, const Package& package) {
       server.remote->run("if dpkg --compare-versions " + shell_quoted(package.version) + " lt " +
                          shell_quoted(server.facts.package) + "; then echo newer; fi");
   if (!said) return said.error();
-  return said->find("newer") != std::string::npos;
+  return said->contains("newer");
 }
 
 /// An agent starts schedulable, and a host that was cordoned is to stay so.

@@ -37,7 +37,7 @@ std::string why_not(const HerdFacts& herd, const Newcomer& host) {
     return "its Docker is a snap, which the agent cannot use: install docker.io or docker-ce in "
            "its place";
   if (!facts.fault.empty()) return "its agent's configuration is broken: " + facts.fault;
-  if (facts.key.empty() && herd.key_file.find('/') != std::string::npos)
+  if (facts.key.empty() && herd.key_file.contains('/'))
     return "the herd's key is not in /etc/dockherd, from where it would be copied";
   if (!facts.key.empty() && facts.key != herd.key)
     return "it has the key of another herd; run \"apt-get purge dockherd\" there to leave that "

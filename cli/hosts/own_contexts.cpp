@@ -47,7 +47,7 @@ Result<void> add_to_context(const std::string& name, const Server& server) {
   const bool is_new = !contexts->known.contains(name);
   HerdContext& context = contexts->known[name];
   const std::string address = server.remote->destination().url();
-  if (std::ranges::count(context.herd, address) > 0) return {};
+  if (std::ranges::contains(context.herd, address)) return {};
   context.herd.push_back(address);
   if (is_new) {
     auto token = make_own_token(*server.remote);

@@ -61,7 +61,7 @@ Result<std::unique_ptr<RemoteHost>> RemoteHost::log_in(SshDestination destinatio
                    "elif sudo -n true 2>/dev/null; then echo free; else echo password; fi"));
   const auto rights = ask_program(std::move(words));
   if (!rights) return rights.error();
-  if (rights->code != 0 && rights->errors.find("Host key verification failed") != std::string::npos)
+  if (rights->code != 0 && rights->errors.contains("Host key verification failed"))
     return Error(
         errc::declined,
         url + ": that host's ssh key is unknown or has changed. Log in there with ssh once");

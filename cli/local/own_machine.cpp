@@ -61,7 +61,7 @@ Findings check_own_daemon() {
     return {
         {"Docker here", Verdict::ok, here + " answers, " + text_member(*version, "Version"), ""}};
   }
-  if (version.error().message.find("denied") != std::string::npos) {
+  if (version.error().message.contains("denied")) {
     return {{"Docker here", Verdict::warning, "you have no permission to use " + here,
              "The herd does not need that. To use docker here, join the socket's group (usually "
              "docker)."}};

@@ -92,6 +92,7 @@ Result<std::string> render(const Listing& listing, const ListingFlags& flags, bo
   const std::string format = flags.format.value_or("table");
   if (format == "table") return plain_table(listing, coloured, flags.whole ? 0 : width);
   std::vector<std::string_view> fields;
+  fields.reserve(listing.columns.size());
   for (const Column& column : listing.columns) fields.push_back(column.field);
   constexpr std::string_view table = "table ";
   const bool aligned = format.starts_with(table);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 
-#include "base/contains.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
@@ -86,7 +85,7 @@ Result<RowFormat::Piece> RowFormat::parse_action(std::string_view action,
   action.remove_prefix(1);
   const auto space = action.find(' ');
   if (action.substr(0, space) == label_field && space != std::string_view::npos &&
-      contains(fields, "Labels")) {
+      std::ranges::contains(fields, "Labels")) {
     const std::string_view key = without_blanks(action.substr(space));
     if (key.size() < 2 || key.front() != '"' || key.back() != '"') {
       return wrong_format(shown + " must have the label in double quotes");
@@ -99,7 +98,7 @@ Result<RowFormat::Piece> RowFormat::parse_action(std::string_view action,
   piece.field = std::string(action);
   if (piece.field.empty() && piece.function == Function::text) piece.function = Function::json;
   const std::string_view outer = halves_of(action, '.').first;
-  if (!action.empty() && !contains(fields, outer)) {
+  if (!action.empty() && !std::ranges::contains(fields, outer)) {
     return wrong_format("there is no field ." + std::string(outer) + ", expected " +
                         suggest(outer, {fields.begin(), fields.end()}));
   }

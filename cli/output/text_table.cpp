@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 #include <numeric>
-#include "base/contains.hpp"
 
 namespace dockherd::cli {
 
@@ -84,7 +83,7 @@ Colour colour_of_state(std::string_view state) {
   constexpr std::string_view good[] = {"running", "in the pool"};
   constexpr std::string_view bad[] = {"restarting", "dead", "lost", "daemon down", "not answering"};
   constexpr std::string_view faint[] = {"exited", "created", "out of the pool"};
-  const auto has = [state](const auto& words) { return contains(words, state); };
+  const auto has = [state](const auto& words) { return std::ranges::contains(words, state); };
   if (has(good)) return Colour::good;
   if (has(bad)) return Colour::bad;
   return has(faint) ? Colour::faint : Colour::plain;

@@ -1,6 +1,7 @@
 #include "cli/projects/project_changes.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
@@ -73,7 +74,7 @@ Result<void> check_no_volume_is_left(HerdClient& herd, const ProjectServices& se
     const std::set<std::string> volumes = own_volumes_of({each});
     for (const json& task : volumes.empty() ? std::vector<json>() : each.tasks) {
       const auto host = names.find(find_text(task, "NodeID"));
-      if (host != names.end() && contains(away, host->second))
+      if (host != names.end() && std::ranges::contains(away, host->second))
         return Error(errc::declined,
                      "the volume " + *volumes.begin() + " was not deleted on " + host->second +
                          ", which does not answer: repeat this command when it is back");
@@ -152,8 +153,7 @@ Result<void> update_service(HerdClient& herd, const std::string& name,
                       "/update?risks=" + (accepts_risks ? "accepted" : "shown") +
                       "&version=" + std::to_string(amount_at(*service, {"Version", "Index"})),
                   spec);
-    if (done || tries == most_update_tries ||
-        done.error().message.find("out of sequence") == std::string::npos)
+    if (done || tries == most_update_tries || !done.error().message.contains("out of sequence"))
       return done;
   }
 }

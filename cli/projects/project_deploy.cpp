@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -58,7 +57,7 @@ Result<void> ProjectDeploy::read_herd() {
   std::set<std::string> known = stored_.seeded_volumes();
   // Such a name, as that of prod.yaml, may be another folder's, too.
   const bool is_called_like_file =
-      !files_.is_named && files_.files.front().stem().string().find("compose") == std::string::npos;
+      !files_.is_named && !files_.files.front().stem().string().contains("compose");
   for (const ProjectService& each : *unchanged_) {
     if (each.service.contains("Operator") && each.service["Operator"] != facts_.user) continue;
     present_.insert(each.key());
@@ -256,7 +255,7 @@ Result<std::int64_t> ProjectDeploy::run(std::chrono::seconds timeout) {
   if (plan->number != 0) unchanged_.reset();
   print_plan(*plan, is_dry_run);
   for (const std::string& risk : plan->risks) {
-    if (!contains(preview->risks, risk)) remark("warning: " + risk);
+    if (!std::ranges::contains(preview->risks, risk)) remark("warning: " + risk);
   }
   if (plan->changes.empty() && !has_told_)
     print_progress(plan->number == 0 ? "nothing has changed"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "base/contains.hpp"
 #include "base/event_time.hpp"
 #include "base/text.hpp"
 #include "cli/output/json_access.hpp"
@@ -75,7 +74,7 @@ std::string gap_text(const json& row) {
 
 Result<EventFilter> EventFilter::of(const json& filters) {
   for (const auto& [key, values] : filters.items()) {
-    if (!contains(known_filters, key)) {
+    if (!std::ranges::contains(known_filters, key)) {
       return Error(errc::bad_request,
                    "--filter " + key + " is not known, expected " + suggest(key, known_filters));
     }

@@ -121,7 +121,7 @@ int ActionCommands::show_deleted(const json& answer) const {
 }
 
 int complain_of_work(Error error) {
-  if (error.field == "name" || error.field.find('.') != std::string::npos) error.field.clear();
+  if (error.field == "name" || error.field.contains('.')) error.field.clear();
   return complain(error);
 }
 

@@ -163,7 +163,7 @@ class RestoreCommand final : public HerdCommand {
         if (kind_of_item(key) != kind || (!seeded.empty() && !volumes_.contains(seeded))) continue;
         const auto done = restore(herd, std::move(item));
         if (done) print_warnings(*done);
-        if (done || done.error().message.find("already exists") != std::string::npos) {
+        if (done || done.error().message.contains("already exists")) {
           print(printable(key) +
                 (done ? ": restored\n" : ": already exists, and stays as it is\n"));
         } else if (code = complain(about(key, done.error())); code >= exit_code::no_herd) {

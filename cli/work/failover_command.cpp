@@ -1,9 +1,9 @@
 // `dockherd failover`: starts a volume's containers on its standby copy.
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 
-#include "base/contains.hpp"
 #include "base/durations.hpp"
 #include "cli/herd/api_calls.hpp"
 #include "cli/herd/interrupt.hpp"
@@ -67,13 +67,14 @@ std::vector<WatchedContainer> read_failed_over(HerdClient& herd, const json& fai
     if (const auto tasks =
             call_api(herd, "GET", "/tasks?filters=" + url_encode(dump_json(filters))))
       std::ranges::move(
-          watched_tasks(name, *tasks, contains(list_member(volume, "services"), name)),
+          watched_tasks(name, *tasks,
+                        std::ranges::contains(list_member(volume, "services"), json(name))),
           std::back_inserter(all));
     else
       add_unknown(name, tasks.error());
   }
   for (const std::string& name : strings_in(member(failover, "containers"))) {
-    if (contains(services, name)) continue;
+    if (std::ranges::contains(services, name)) continue;
     // With the host, because the old one may still have a container of that name.
     const std::string path = "/containers/" + text_member(failover, "to") + "/" + name + "/json";
     if (const auto inspection = call_api(herd, "GET", path))

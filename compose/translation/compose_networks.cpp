@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/network_names.hpp"
 #include "base/split.hpp"
 #include "model/service_extensions.hpp"
@@ -110,7 +109,7 @@ Result<void> draft_port(ServiceDraft& draft, const json& port, bool has_ingress)
                    {"PublishedPort", std::max<std::int64_t>(digits_of(published), 0)},
                    {"PublishMode", is_ingress ? "ingress" : "host"}};
   json& all = draft.spec["EndpointSpec"]["Ports"];
-  if (!contains(all, added)) all.push_back(added);
+  if (!std::ranges::contains(all, added)) all.push_back(added);
   return {};
 }
 

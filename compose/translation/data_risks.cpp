@@ -20,7 +20,7 @@ VolumesByTarget local_volumes_of(const model::ServiceSpec& spec) {
   for (std::size_t i = 0; i < spec.task.mounts.size() && !spec.settings.is_global; ++i) {
     const model::TaskMount& mount = spec.task.mounts[i];
     const std::string name = volume_of_first_slot(mount.source);
-    if (mount.is_named_volume() && mount.is_local && name.find("{{") == std::string::npos)
+    if (mount.is_named_volume() && mount.is_local && !name.contains("{{"))
       by_target[find_text(written.at(i), "Target")] = name;
   }
   return by_target;
@@ -44,7 +44,7 @@ std::string replaced_volume(const std::string& target, const VolumesByTarget& be
   if (before.contains(target)) return before.at(target);
   for (const auto& [path, name] : before) {
     const bool is_nested = path.starts_with(target + "/") || target.starts_with(path + "/");
-    if (is_nested && std::ranges::count(after, name, &VolumesByTarget::value_type::second) == 0)
+    if (is_nested && !std::ranges::contains(after, name, &VolumesByTarget::value_type::second))
       return name;
   }
   return "";

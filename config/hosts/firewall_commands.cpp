@@ -104,7 +104,7 @@ std::vector<std::string> firewall_commands(const FirewallNeeds& needs) {
         : needs.program.starts_with("nftables")
             ? by_nftables(each, split_at(needs.program, ":"))
             : by_iptables(each, needs.program == "ip6tables" ? "ip6tables" : "iptables");
-    if (!command.empty() && std::ranges::count(commands, command) == 0)
+    if (!command.empty() && !std::ranges::contains(commands, command))
       commands.push_back(std::move(command));
   }
   if (needs.program == "firewalld" && !commands.empty())

@@ -1,6 +1,7 @@
 #include "engine_api/containers/container_calls.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_reader.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -21,7 +22,8 @@ constexpr std::chrono::seconds longest_short_call{30};
 bool changes_container(const ApiRequest& request) {
   static constexpr std::string_view changing[] = {"/start", "/stop",    "/restart", "/kill",
                                                   "/pause", "/unpause", "/update"};
-  return request.route.call == Call::container_remove || contains(changing, request.route.rest);
+  return request.route.call == Call::container_remove ||
+         std::ranges::contains(changing, request.route.rest);
 }
 
 /// `docker rm --link`: the container stays.
@@ -88,7 +90,7 @@ bool is_brief(const DockerRoute& route) {
   if (route.call == Call::container_rename) return true;
   if (route.call == Call::container_inspect) return !query_flag(parse_query(route.query), "size");
   static constexpr std::string_view brief[] = {"/top", "/resize", "/pause", "/unpause", "/update"};
-  return contains(brief, route.rest);
+  return std::ranges::contains(brief, route.rest);
 }
 
 asio::awaitable<void> ContainerCalls::serve(ApiRequest& request) {

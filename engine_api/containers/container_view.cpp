@@ -4,7 +4,6 @@
 #include <charconv>
 #include <limits>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/move_names.hpp"
 #include "base/object_text.hpp"
@@ -83,7 +82,7 @@ std::string with_address(std::string_view list, std::string_view key, const std:
     }
     port->set(key, quote_json(ip));
     std::string text = port->text();
-    if (!contains(shown, text)) shown.push_back(std::move(text));
+    if (!std::ranges::contains(shown, text)) shown.push_back(std::move(text));
   }
   return array_text(shown);
 }
@@ -257,7 +256,7 @@ std::int64_t created_of(std::string_view entry) {
   // own.
   constexpr std::string_view key = ",\"Created\":";
   if (const auto at = entry.find(key);
-      at != std::string_view::npos && entry.substr(1, at).find('{') == std::string_view::npos) {
+      at != std::string_view::npos && !entry.substr(1, at).contains('{')) {
     const std::string_view rest = entry.substr(at + key.size());
     if (const auto created = integer_of(rest.substr(0, rest.find_first_of(",} ")))) return *created;
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/beast/core/string.hpp>
 
-#include "base/contains.hpp"
 #include "base/event_time.hpp"
 #include "base/json_reader.hpp"
 #include "base/limits.hpp"
@@ -57,12 +56,12 @@ void prefer_platform(CreateOrder& order, const std::vector<HerdNode>& nodes) {
   std::vector<std::string> native;
   for (const HerdNode& node : nodes) {
     if (image_architecture(node.facts.architecture) == architecture &&
-        contains(order.eligible, node.view.id))
+        std::ranges::contains(order.eligible, node.view.id))
       native.push_back(node.view.id);
   }
   if (architecture.empty() || native.empty() || native.size() == order.eligible.size()) return;
   std::erase_if(order.preferred,
-                [&native](const std::string& id) { return !contains(native, id); });
+                [&native](const std::string& id) { return !std::ranges::contains(native, id); });
   if (!order.preferred.empty()) return;
   order.preferred = std::move(native);
   order.preference = "its platform is " + order.platform;
@@ -170,8 +169,9 @@ asio::awaitable<CreateAnswer> CreateCalls::place(ApiRequest& request, json body,
   if (!rules.has_own_rules()) {
     const std::string former = co_await former_host(order.name);
     for (const placement::HostFacts& host : choice->facts) {
-      const bool is_as_good = order.preferred.empty() || contains(order.preferred, host.id);
-      if (host.name == former && is_as_good && contains(order.eligible, host.id)) {
+      const bool is_as_good =
+          order.preferred.empty() || std::ranges::contains(order.preferred, host.id);
+      if (host.name == former && is_as_good && std::ranges::contains(order.eligible, host.id)) {
         const bool decides = order.preferred.size() != 1 && order.eligible.size() > 1;
         if (decides) order.preference = "where the last container of its name was";
         order.preferred.assign(1, host.id);

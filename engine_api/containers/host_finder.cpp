@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/route_labels.hpp"
@@ -230,7 +229,7 @@ void HostFinder::leave_out_older(HostChoice& choice, const json& body) const {
 void HostFinder::leave_out_full(HostChoice& choice) const {
   std::vector<HerdNode> full = context_.herd.nodes();
   std::erase_if(full, [&choice](const HerdNode& node) {
-    return !node.is_disk_full || !contains(choice.eligible, node.view.id);
+    return !node.is_disk_full || !std::ranges::contains(choice.eligible, node.view.id);
   });
   if (full.size() == choice.eligible.size()) return;
   for (const HerdNode& node : full) {
@@ -251,8 +250,7 @@ asio::awaitable<void> HostFinder::prefer_range(HostChoice& choice,
   const auto hosts = co_await hosts_of_addresses(context_, std::move(addresses));
   for (const auto& [address, host] : hosts) {
     for (const HerdNode& node : context_.herd.nodes()) {
-      if (node.view.name != host || std::ranges::count(choice.eligible, node.view.id) == 0)
-        continue;
+      if (node.view.name != host || !std::ranges::contains(choice.eligible, node.view.id)) continue;
       choice.preferred.assign(1, node.view.id);
       choice.preference = address + " is in its range";
     }
@@ -268,7 +266,7 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
   }
   if (linked.empty() || linked.size() == choice.eligible.size()) return;
   std::erase_if(choice.preferred,
-                [&linked](const std::string& id) { return !contains(linked, id); });
+                [&linked](const std::string& id) { return !std::ranges::contains(linked, id); });
   if (!choice.preferred.empty()) return;
   choice.preferred = std::move(linked);
   choice.preference = "on a host with dockherd-net";
@@ -279,8 +277,9 @@ void HostFinder::prefer_linked_hosts(HostChoice& choice) const {
 asio::awaitable<void> HostFinder::bring_networks(HostChoice& choice,
                                                  std::vector<std::string> networks) {
   std::vector<HerdNode> hosts = context_.herd.nodes();
-  std::erase_if(
-      hosts, [&choice](const HerdNode& host) { return !contains(choice.eligible, host.view.id); });
+  std::erase_if(hosts, [&choice](const HerdNode& host) {
+    return !std::ranges::contains(choice.eligible, host.view.id);
+  });
   const std::vector<HerdNode> asked = hosts;
   const auto failures = co_await ensure_networks(context_, std::move(hosts), std::move(networks));
   for (const HostAnswer& failure : failures) {

@@ -81,7 +81,7 @@ bool is_for_monitors(const DockerRoute& route) {
                             Call::list_volumes, Call::volume_conflicts, Call::swarm,
                             Call::no_plugin,    Call::not_offered,      Call::unknown,
                             Call::wrong_method};
-  return std::ranges::count(calls, route.call) > 0 ||
+  return std::ranges::contains(calls, route.call) ||
          (route.call == Call::container && route.rest == "/stats");
 }
 
@@ -124,7 +124,7 @@ std::optional<std::string> why_not_plain(const DockerRoute& route, std::string_v
     return "the path must not have empty segments, \".\" or \"..\"";
   }
   // Some daemons also split fields at a ";".
-  if (route.query.find(';') != std::string::npos) return "the query must not have a \";\"";
+  if (route.query.contains(';')) return "the query must not have a \";\"";
   const std::string type = lower_case(content_type);
   // Daemons treat the fields of such a body like those of the query.
   if (type.find("x-www-form-urlencoded") != type.npos) {

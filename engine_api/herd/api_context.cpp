@@ -56,7 +56,7 @@ asio::awaitable<void> answer_error(const ApiContext& context, http_api::Exchange
 asio::awaitable<void> answer_error(const ApiContext& context, http_api::Exchange& exchange,
                                    const Error& error, std::string hostname) {
   const std::string& host = hostname.empty() ? error.node : hostname;
-  const bool named = host.empty() || error.message.find(host) != std::string::npos;
+  const bool named = host.empty() || error.message.contains(host);
   std::string message = named ? error.message : host + ": " + error.message;
   return answer_error(context, exchange, http_api::http_status(error), std::move(message));
 }

@@ -29,6 +29,7 @@ Result<std::vector<HerdNode>> hosts_allowed(const placement::CreateRules& rules,
     return none;
   }
   std::vector<HerdNode> allowed;
+  allowed.reserve(outcome.fitting.size());
   for (const std::size_t index : outcome.fitting) allowed.push_back(nodes[index]);
   return allowed;
 }

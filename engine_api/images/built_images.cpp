@@ -30,7 +30,7 @@ constexpr std::string_view only_images = "&filters=%7B%22type%22%3A%5B%22image%2
 
 /// The name of an untagged image is its id, or its digest.
 bool is_name(const std::string& name) {
-  return !name.empty() && !name.starts_with("sha256:") && name.find('@') == std::string::npos;
+  return !name.empty() && !name.starts_with("sha256:") && !name.contains('@');
 }
 
 }  // namespace

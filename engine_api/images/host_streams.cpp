@@ -1,9 +1,9 @@
 #include "engine_api/images/host_streams.hpp"
 
+#include <algorithm>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "base/contains.hpp"
 #include "base/limits.hpp"
 #include "base/parallel.hpp"
 #include "engine_api/herd/herd_calls.hpp"
@@ -155,7 +155,7 @@ std::string HostStreams::results() const {
   std::string text;
   for (const auto& host : hosts_) {
     for (const std::string& line : host->lines.results()) {
-      if (contains(told, line)) continue;
+      if (std::ranges::contains(told, line)) continue;
       told.push_back(line);
       text += line;
     }

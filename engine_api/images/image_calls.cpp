@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
@@ -46,7 +45,7 @@ bool is_used(const HostAnswer& containers, const std::vector<std::string>& image
   if (containers.status != 200 || !list) return true;
   return std::ranges::any_of(*list, [&image_ids](std::string_view element) {
     const auto id = string_of(slice_at(element, {"ImageID"}));
-    return id && contains(image_ids, *id);
+    return id && std::ranges::contains(image_ids, *id);
   });
 }
 

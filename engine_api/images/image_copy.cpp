@@ -4,7 +4,7 @@
 #include <ctime>
 #include <functional>
 #include <map>
-#include "base/contains.hpp"
+#include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -141,7 +141,7 @@ asio::awaitable<void> ImageCopy::leave_to_source() {
     if (failed->contains(node.view.id))
       failures_.emplace_back(host, 503, find_text(*failed, node.view.id));
     if (failed->contains(host)) failures_.emplace_back(host, 500, find_text(*failed, host));
-    if (contains(*loaded, host)) loaded_.push_back(host);
+    if (std::ranges::contains(strings_in(*loaded), host)) loaded_.push_back(host);
   }
 }
 

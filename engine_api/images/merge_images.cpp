@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "docker_client/docker_codec.hpp"
 #include "engine_api/herd/docker_error.hpp"
@@ -15,7 +14,7 @@ namespace {
 constexpr std::array<std::string_view, 3> size_keys = {"Size", "SharedSize", "VirtualSize"};
 
 void append_once(std::vector<std::string>& list, std::string_view item) {
-  if (!contains(list, item)) list.emplace_back(item);
+  if (!std::ranges::contains(list, item)) list.emplace_back(item);
 }
 
 /// The answer to a delete that some host refused: its status, and what happened where.
@@ -25,7 +24,7 @@ Merged refused_delete(std::span<const HostAnswer> answers, const std::vector<std
   merged.left_out = failed;
   std::vector<std::string> reasons;
   for (const HostAnswer& answer : answers) {
-    if (!contains(failed, answer.hostname)) continue;
+    if (!std::ranges::contains(failed, answer.hostname)) continue;
     if (reasons.empty()) merged.status = answer.status >= 400 ? answer.status : 502;
     reasons.push_back(answer.hostname + ": " +
                       (answer.status >= 400 ? docker_client::error_message(answer.body)

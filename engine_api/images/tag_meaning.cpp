@@ -36,9 +36,7 @@ void add_version(const ObjectText& image, std::size_t index,
   const auto metadata = ObjectText::sliced(image.find("Metadata"));
   const auto tags = elements_of(image.find("RepoTags"));
   // LastTagTime changes with any tag of the image, also with the one that a move adds.
-  if (!metadata || !tags ||
-      image.find("RepoTags").find(moved_image_prefix) != std::string_view::npos)
-    return;
+  if (!metadata || !tags || image.find("RepoTags").contains(moved_image_prefix)) return;
   const WallTime last = time_in(*metadata, "LastTagTime");
   version.got_any_tag = std::max(version.got_any_tag, last);
   // A release pins an image only while its tag means that image.

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/address.hpp"
-#include "base/contains.hpp"
 #include "base/object_text.hpp"
 
 namespace dockherd::engine_api {
@@ -16,7 +15,7 @@ void add_before(json& into, const json& list) {
   json all = list.is_array() ? list : json::array();
   if (into.is_array()) {
     for (const json& each : into)
-      if (!contains(all, each)) all.push_back(each);
+      if (!std::ranges::contains(all, each)) all.push_back(each);
   }
   into = std::move(all);
 }

@@ -1,6 +1,7 @@
 #include "engine_api/networks/local_connect.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "docker_client/docker_requests.hpp"
@@ -58,7 +59,9 @@ asio::awaitable<HostAnswer> apply_ignored_aliases(ApiContext& context, std::stri
   const json inspection = co_await inspect_own_container(context, find_text(body, "Container"));
   const json& before = member_at(inspection, {"NetworkSettings", "Networks", network});
   const auto present = strings_in(member_at(before, {"Aliases"}));
-  const auto is_present = [&present](const std::string& each) { return contains(present, each); };
+  const auto is_present = [&present](const std::string& each) {
+    return std::ranges::contains(present, each);
+  };
   if (member_at(inspection, {"State", "Running"}) != false || before.is_null() ||
       std::ranges::all_of(wanted, is_present))
     co_return answer;

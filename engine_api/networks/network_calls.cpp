@@ -113,8 +113,8 @@ std::string with_ids(const std::string& networks, const std::vector<std::string>
   for (const std::string_view element : elements_in(networks)) {
     const auto network = ObjectText::sliced(element);
     const std::string_view id = network ? network->find("Id") : std::string_view();
-    const bool wanted = std::ranges::any_of(
-        ids, [id](const std::string& part) { return id.find(part) != std::string_view::npos; });
+    const bool wanted =
+        std::ranges::any_of(ids, [id](const std::string& part) { return id.contains(part); });
     if (wanted) shown.emplace_back(element);
   }
   return array_text(shown) + "\n";

@@ -24,7 +24,7 @@ using Address4 = boost::asio::ip::address_v4;
 using Address6 = boost::asio::ip::address_v6;
 
 bool is_ipv6(const json& pool) {
-  return find_text(pool, "Subnet").find(':') != std::string::npos;
+  return find_text(pool, "Subnet").contains(':');
 }
 
 std::optional<boost::asio::ip::network_v6> ipv6_subnet(const json& pool) {

@@ -1,6 +1,7 @@
 #include "engine_api/networks/overlay_networks.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/herd/list_query.hpp"
@@ -81,8 +82,8 @@ std::string with_kinds(const std::string& networks, const json& filters) {
   for (const std::string_view network : elements_in(networks)) {
     const auto fits = [&](const char* filter, const char* member) {
       return !filters.contains(filter) ||
-             contains(strings_in(filters[filter]),
-                      string_of(slice_at(network, {member})).value_or(""));
+             std::ranges::contains(strings_in(filters[filter]),
+                                   string_of(slice_at(network, {member})).value_or(""));
     };
     if (fits("scope", "Scope") && fits("driver", "Driver")) shown.emplace_back(network);
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/project_labels.hpp"
 #include "engine_api/networks/asked.hpp"
 #include "engine_api/networks/one_off_name.hpp"
@@ -71,7 +70,7 @@ void show_short_names(json& body, const ResolverDefaults& defaults) {
 
 bool hides_short_names(const json& host_config, const ResolverDefaults& defaults) {
   return std::ranges::any_of(own_list_or(host_config, "DnsOptions", defaults.options), is_ndots) &&
-         std::ranges::count(own_list_or(host_config, "DnsSearch", {}), herd_search_domain) == 0;
+         !std::ranges::contains(own_list_or(host_config, "DnsSearch", {}), herd_search_domain);
 }
 
 void use_name_servers(json& body, const NameServers& servers) {
@@ -116,7 +115,7 @@ std::vector<std::string> names_in_network(const json& inspection, const std::str
   if (labels != nullptr) add_service_name(names, *labels);
   std::vector<std::string> each;
   for (std::string& name : names) {
-    const bool is_new = !contains(each, name);
+    const bool is_new = !std::ranges::contains(each, name);
     if (!name.empty() && is_new) each.push_back(std::move(name));
   }
   return each;

@@ -144,8 +144,8 @@ asio::awaitable<HostAnswer> create_network(ApiContext& context, MakeOrder order,
     HostAnswer answer = co_await create_on_all_hosts(context, std::move(made));
     // Another network may have got the subnet just now, or a host uses it in a way that only its
     // daemon knows of.
-    const bool other_subnet = plan.chose_subnet && answer.status >= 400 &&
-                              answer.body.find("overlap") != std::string::npos;
+    const bool other_subnet =
+        plan.chose_subnet && answer.status >= 400 && answer.body.contains("overlap");
     if (other_subnet && tried < most_subnets_tried) {
       const auto subnet = parse_subnet(find_text(plan.span->pools.front(), "Subnet"));
       if (subnet) refused.push_back(*subnet);

@@ -69,7 +69,7 @@ bool give_ipv6_subnet(json& body, const std::vector<HerdNode>& hosts) {
   if (pools->is_null()) *pools = json::array();
   if (!pools->is_array()) return false;
   for (const json& pool : *pools) {
-    if (find_text(pool, "Subnet").find(':') != std::string::npos) return false;
+    if (find_text(pool, "Subnet").contains(':')) return false;
   }
   pools->push_back({{"Subnet", ipv6_subnet_for(name)}});
   return true;

@@ -16,7 +16,7 @@ bool is_for_own_daemon(Call call) {
                             Call::image_remove,     Call::image_tag,      Call::image_create,
                             Call::image_load,       Call::build,          Call::buildkit,
                             Call::create_container, Call::no_plugin,      Call::not_offered};
-  return std::ranges::count(calls, call) > 0;
+  return std::ranges::contains(calls, call);
 }
 
 asio::awaitable<void> serve_manager_info(ApiContext& context, ApiRequest& request) {

@@ -177,7 +177,7 @@ asio::awaitable<void> serve_service_logs(ApiContext& context, ApiRequest& reques
   if (!tasks) co_return co_await answer_error(context, exchange, tasks.error());
   // A task's log is saved a moment before its container is removed.
   std::erase_if(kept, [&tasks](const TaskLog& each) {
-    return std::ranges::count(*tasks, each.container, &TaskLog::container) > 0;
+    return std::ranges::contains(*tasks, each.container, &TaskLog::container);
   });
   const bool follows = query_flag(asked.query, "follow") && !is_only_kept;
   const bool is_raw = std::ranges::any_of(is_only_kept ? kept : *tasks, &TaskLog::has_terminal);

@@ -7,7 +7,6 @@
 #include <optional>
 #include <utility>
 
-#include "base/contains.hpp"
 #include "base/json_reader.hpp"
 #include "base/object_text.hpp"
 #include "engine_api/system/node_rows.hpp"
@@ -54,7 +53,7 @@ std::string common_elements(const Infos& infos, std::string_view first,
   for (const std::string_view element : *elements) {
     const bool everywhere = std::ranges::all_of(infos, [&](const auto& info) {
       const auto list = elements_of(list_of(info.second));
-      return list && contains(*list, element);
+      return list && std::ranges::contains(*list, element);
     });
     if (everywhere) common.emplace_back(element);
   }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/event_time.hpp"
 #include "base/json_path.hpp"
 #include "base/object_text.hpp"
@@ -200,7 +199,7 @@ asio::awaitable<Result<void>> VolumeCalls::give_home(json& body, std::vector<Her
   if (labels->is_null()) *labels = json::object();
   if (!labels->is_object()) co_return Result<void>();  // The daemons will refuse it.
   placement::VolumeHome home = placement::read_home(find_text(*labels, placement::home_label));
-  if (!home.host.empty() && !contains(names, home.host)) {
+  if (!home.host.empty() && !std::ranges::contains(names, home.host)) {
     co_return Error(errc::bad_request, "label " + std::string(placement::home_label) +
                                            ": expected one of the hosts " + join(names) +
                                            ", got \"" + home.host + "\"");

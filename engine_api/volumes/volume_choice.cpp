@@ -34,6 +34,7 @@ class VolumeChoice {
     if (outcome) outcome = check_users();
     // First, so that new containers go to the right host even if a later step fails.
     std::vector<HerdNode> holders;
+    holders.reserve(copies_.size());
     for (const Copy& copy : copies_) holders.push_back(copy.host);
     if (!outcome) co_return outcome;
     const bool is_recorded =

@@ -50,6 +50,7 @@ class RelayChoice {
   const std::vector<const MeshHost*>& direct() const { return direct_; }
 
   const MeshHost& next_hop_to(const MeshHost& host) const {
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the host is never a temporary.
     if (is_direct(host) || direct_.empty()) return host;
     const MeshHost* relay =
         silent_.contains(host.inside) ? whose_turn_for(host) : current_for(host);

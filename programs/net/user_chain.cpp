@@ -66,7 +66,7 @@ RuleWords with_new_target(RuleWords rule, const Chains& chains, std::vector<std:
     jump[1] = "DROP";
     rule.erase(jump + 2, rule.end());
   } else if (chains.contains(jump[1])) {
-    if (std::ranges::count(copied, jump[1]) == 0) copied.push_back(jump[1]);
+    if (!std::ranges::contains(copied, jump[1])) copied.push_back(jump[1]);
     jump[1] = name_of_copy(std::ranges::find(copied, jump[1]) - copied.begin());
   }
   return rule;

@@ -62,7 +62,7 @@ bool name_matches(const std::string& name, std::string pattern) {
     }
     return subject.starts_with(pattern) || name.starts_with(pattern);
   }
-  return subject.find(pattern) != std::string::npos;
+  return subject.contains(pattern);
 }
 
 bool has_label(const ModelContainer& container, const std::string& wanted) {
@@ -75,7 +75,7 @@ bool has_label(const ModelContainer& container, const std::string& wanted) {
 /// Only the volumes of HostConfig.Mounts.
 ordered_json mounts_of(const ModelContainer& container) {
   ordered_json mounts = ordered_json::array();
-  if (container.body.find("\"Mounts\"") == std::string::npos) return mounts;
+  if (!container.body.contains("\"Mounts\"")) return mounts;
   const json body = json_or_null(container.body);
   for (const json& mount : member_at(body, {"HostConfig", "Mounts"})) {
     if (find_text(mount, "Type") == "volume")
@@ -166,7 +166,7 @@ DockerResponse DaemonModel::render_list(const Call& call) const {
   const std::string text = call.target.get("filters");
   const json filters = text.empty() ? json::object() : json::parse(text, nullptr, false);
   if (filters.is_discarded()) return refuse(400, "invalid filter");
-  const int limit = std::atoi(call.target.get("limit").c_str());
+  const auto limit = static_cast<int>(std::strtol(call.target.get("limit").c_str(), nullptr, 10));
   const bool all =
       call.target.flag("all") || limit > 0 || !filter_values(filters, "status").empty();
   std::vector<const ModelContainer*> chosen;

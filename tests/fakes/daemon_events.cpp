@@ -14,11 +14,11 @@ constexpr std::size_t kept_events = 256;
 std::optional<std::int64_t> nanoseconds_of(const std::string& text) {
   if (text.empty()) return std::nullopt;
   const auto dot = text.find('.');
-  std::int64_t nano = std::atoll(text.substr(0, dot).c_str()) * 1'000'000'000;
+  std::int64_t nano = std::strtoll(text.c_str(), nullptr, 10) * 1'000'000'000;
   if (dot != std::string::npos) {
     std::string fraction = text.substr(dot + 1, 9);
     fraction.resize(9, '0');
-    nano += std::atoll(fraction.c_str());
+    nano += std::strtoll(fraction.c_str(), nullptr, 10);
   }
   return nano;
 }

@@ -15,7 +15,7 @@ namespace {
 std::pair<int, int> version_numbers(std::string_view text) {
   const auto dot = text.find('.');
   const auto number = [](std::string_view digits) {
-    return std::atoi(std::string(digits).c_str());
+    return static_cast<int>(std::strtol(std::string(digits).c_str(), nullptr, 10));
   };
   if (dot == std::string_view::npos) return {number(text), 0};
   return {number(text.substr(0, dot)), number(text.substr(dot + 1))};

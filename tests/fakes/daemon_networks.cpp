@@ -28,7 +28,7 @@ DockerResponse DaemonModel::route_network(const Call& call, std::string_view res
     if (container.state == ContainerState::running && is_called(*found, container.network_mode))
       return refuse(403, "network " + std::string(name) + " has active endpoints");
   }
-  const json removed = *found;
+  const json removed = std::move(*found);
   networks_.erase(found);
   emit_network_change(removed, "destroy", call.now);
   return {204, ""};

@@ -117,7 +117,7 @@ asio::awaitable<bool> leaves_within(Socket& socket, Duration delay) {
 }
 
 bool is_pull_target(const std::string& target) {
-  return target.find("/images/create") != std::string::npos;
+  return target.contains("/images/create");
 }
 
 }  // namespace
@@ -244,7 +244,7 @@ asio::awaitable<void> FakeDockerdServer::serve(std::shared_ptr<Session> session)
   try {
     bool open = true;
     while (open) open = co_await answer_one(*session);
-  } catch (const boost::system::system_error&) {
+  } catch (const boost::system::system_error&) {  // NOLINT(bugprone-empty-catch)
     // The client left, or the server was stopped: either way this connection is over.
   }
   sessions_.remove(session);
@@ -282,7 +282,7 @@ asio::awaitable<bool> FakeDockerdServer::answer_one(Session& session) {
       co_return false;
     }
   }
-  if (target.find("/events") != std::string::npos) {
+  if (target.contains("/events")) {
     co_await stream_events(session, target);
     co_return false;
   }

@@ -30,7 +30,7 @@ std::optional<std::string> FaultFile::fault_of(const std::string& method,
   for (std::string line; std::getline(file, line);) {
     const auto space = line.find(' ');
     if (space == std::string::npos) continue;
-    if (call.find(line.substr(space + 1)) != std::string::npos) return line.substr(0, space);
+    if (call.contains(line.substr(space + 1))) return line.substr(0, space);
   }
   return std::nullopt;
 }

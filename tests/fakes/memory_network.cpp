@@ -63,7 +63,7 @@ Host host_of(const std::string& endpoint) {
   if (!endpoint.starts_with(prefix)) return 0;
   const std::size_t dot = endpoint.find('.', prefix.size());
   if (dot == std::string::npos) return 0;
-  return std::atoi(endpoint.c_str() + prefix.size()) * 256 + std::atoi(endpoint.c_str() + dot + 1);
+  return std::stoi(endpoint.substr(prefix.size())) * 256 + std::stoi(endpoint.substr(dot + 1));
 }
 
 // As bus::ZmqTransport: a peer that closed its connection may be about to open another.

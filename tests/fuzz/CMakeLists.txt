@@ -1,7 +1,6 @@
 # One libFuzzer target per codec and parser (clang): NAME_fuzz.cpp, with seeds in corpus/NAME. All are in one
 # program, fuzz_targets. An input that fails becomes a unit test and joins the corpus.
-# The pure parts only, compiled here: libFuzzer wants its instrumentation in what it looks into, and
-# clang 14 cannot compile coroutines with AddressSanitizer.
+# The pure parts only, compiled here: libFuzzer wants its instrumentation in what it looks into.
 set(pure
          agent/state/container_directory.cpp agent/state/node_table.cpp agent/state/notice_codec.cpp
          agent/state/reschedule_rules.cpp

@@ -13,8 +13,7 @@ void run_input(const std::uint8_t* data, std::size_t size) {
   compose::Variables variables;
   compose::read_env_file(text, {}, variables, unset);
   if (const auto files = model::files_in_bundle(text)) {
-    for (const auto& file : *files)
-      fuzz::require(("/" + file.name + "/").find("/../") == std::string::npos);
+    for (const auto& file : *files) fuzz::require(!("/" + file.name + "/").contains("/../"));
   }
   const compose::FileReader read = [&text](const compose::Path& file) -> Result<std::string> {
     if (file != "/shop/compose.yaml") return Error(errc::not_found, "no such file");

@@ -206,8 +206,7 @@ void check_placement(const CreateRules& rules) {
   const FilterOutcome outcome = filter_hosts(rules, hosts);
   fuzz::require(outcome.fitting.size() + outcome.refusals.size() == hosts.size());
   fuzz::require(std::is_sorted(outcome.fitting.begin(), outcome.fitting.end()));
-  fuzz::require(std::find(outcome.fitting.begin(), outcome.fitting.end(), 2) ==
-                outcome.fitting.end());
+  fuzz::require(!std::ranges::contains(outcome.fitting, 2));
   for (const auto& refusal : outcome.refusals) fuzz::require(!refusal.reason.empty());
 
   ReservationLedger ledger;

@@ -202,6 +202,7 @@ void check_failures(const Answers& answers) {
 
 void check_prunes(const Answers& answers) {
   std::vector<NodeView> nodes;
+  nodes.reserve(answers.size());
   for (std::size_t i = 0; i < answers.size(); ++i) nodes.push_back(node(i));
   check(merge_prunes(answers), answers);
   check(merge_image_deletes(answers), answers);

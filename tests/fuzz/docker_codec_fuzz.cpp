@@ -22,13 +22,13 @@ void check_list(std::string_view body) {
     const auto again = decode_container_summary(summary.raw);
     fuzz::require(again && !again->id.empty() && again->id == summary.id);
     fuzz::require(again->names == summary.names && again->labels == summary.labels);
-    fuzz::require(body.find(summary.raw) != std::string_view::npos);
+    fuzz::require(body.contains(summary.raw));
   }
 }
 
 void check_lines(std::string_view text) {
   deliver_lines(text, [](std::string_view line) {
-    fuzz::require(!line.empty() && line.find('\n') == std::string_view::npos);
+    fuzz::require(!line.empty() && !line.contains('\n'));
     const auto event = decode_event(line);
     fuzz::require(!event || (!event->type.empty() && !event->action.empty()));
   });

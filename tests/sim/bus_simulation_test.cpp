@@ -141,7 +141,7 @@ TEST(BusSimulation, a_link_that_was_cut_for_a_minute_carries_messages_soon_after
     herd.network.heal_all();
     const auto heard = [&herd](fakes::Host host, const std::string& text) {
       const auto& all = herd.process(host).notices();
-      return std::find(all.begin(), all.end(), "after " + text) != all.end();
+      return std::ranges::contains(all, "after " + text);
     };
     for (int i = 0; i < 10 && !(heard(1, "2") && heard(2, "1")); ++i) {
       herd.process(1).event_bus().notify(herd.process(2).id(), "after", "1");

@@ -26,7 +26,8 @@ class IsolatedNetwork : public testing::Environment {
       std::ofstream("/proc/self/uid_map") << "0 " << user << " 1";
     }
     ASSERT_EQ(::unshare(CLONE_NEWNET), 0);
-    ASSERT_EQ(std::system(route_to_nowhere), 0);  // NOLINT(cert-env33-c): a fixed text.
+    // NOLINTNEXTLINE(bugprone-command-processor): the command is fixed.
+    ASSERT_EQ(std::system(route_to_nowhere), 0);
   }
 };
 

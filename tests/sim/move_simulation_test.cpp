@@ -82,7 +82,7 @@ class MoveSimulation {
     for (const auto& [id, each] : host.daemon().containers()) {
       if (each.state == fakes::ContainerState::running) {
         successors += each.labels.contains("dockherd.move");
-      } else if (each.name.find("-superseded-") == std::string::npos) {
+      } else if (!each.name.contains("-superseded-")) {
         complaints_.insert(each.name + " is left on " + host.hostname());
       }
     }

@@ -28,6 +28,7 @@ class NetworkedHerd {
     logging.level = "off";
     configure_logging(logging).value();
     std::vector<std::string> names;
+    names.reserve(hosts);
     for (std::size_t i = 0; i < hosts; ++i) names.push_back("host" + std::to_string(i + 1));
     for (std::size_t i = 0; i < networks; ++i) plan("net" + std::to_string(i), names);
     for (std::size_t i = 0; i < hosts; ++i) {

@@ -61,7 +61,7 @@ Complaints check_retired(const ServiceCopies& copies) {
     if (!newer.running) continue;
     for (const ServiceCopy& old : copies) {
       const auto& ids = newer.supersedes;
-      if (std::find(ids.begin(), ids.end(), old.id) == ids.end()) continue;
+      if (!std::ranges::contains(ids, old.id)) continue;
       if (old.running) {
         complaints.push_back(describe(old) + " still runs beside " + describe(newer));
       } else if (old.name != newer.name + "-superseded-" + old.id.substr(0, 12)) {

@@ -51,7 +51,7 @@ void ServiceSimulation::plant_loss_of(bus::Frames& frames) const {
   const bool untold = settings_.plant == ServicePlant::untold;
   if ((!untold && settings_.plant != ServicePlant::unheard) || frames.size() < 2) return;
   const auto topic = quote_json(untold ? agent::topic_specification : agent::topic_superseded);
-  if (frames[1].find("\"topic\":" + topic) == std::string::npos) return;
+  if (!frames[1].contains("\"topic\":" + topic)) return;
   frames[1] = bus::encode_notice("nothing", "{}");
 }
 

@@ -95,7 +95,7 @@ void Simulation::read_while_busy() {
   for (const int number : lists) {
     const std::string& body = actions_.record(number).body;
     for (const auto& [id, node] : before) {
-      if (body.find(id) != std::string::npos) continue;
+      if (body.contains(id)) continue;
       keep("reading", {"list " + std::to_string(number) + " lacks " + id});
     }
   }

@@ -339,7 +339,7 @@ class VolumeAccidents : StandbySimulation {
 
   void follow_advice(const std::string& problems) {
     const auto advises = [&problems](const std::string& options) {
-      return problems.find("dockherd failover rows" + options + "; or") != std::string::npos;
+      return problems.contains("dockherd failover rows" + options + "; or");
     };
     json failover{{"action", "failover"}, {"name", "rows"}};
     for (const auto& host : world.hosts) {

@@ -14,15 +14,13 @@ import subprocess
 import tempfile
 from collections.abc import Iterable
 
-from herdlab.cache import CACHE, cached
+from herdlab.cache import CACHE
 from herdlab.processes import PROCESSORS
 from tree import ROOT, read
 
 BUILD = ROOT / "build" / "lint"
 # One empty file for each clean result, named by a hash of all that was looked at.
 REMEMBERED = CACHE / "lint"
-PLUGIN = pathlib.Path("tests/style/tidy_plugin.cpp")
-PLUGIN_FLAGS = ("-std=c++17", "-isystem", "/usr/lib/llvm-14/include")
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 
 
@@ -59,7 +57,7 @@ def _succeed(*command: object) -> str:
 def units() -> list[Unit]:
     """The units of the build (cmake/units.cmake), with each source in the first one that has it."""
     _succeed("cmake", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_FUZZ=ON", "-DDOCKHERD_BENCH=ON")
-    found = [Unit((str(PLUGIN),), PLUGIN_FLAGS)]
+    found: list[Unit] = []
     known: set[str] = set()
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         file = pathlib.Path(entry["file"])
@@ -76,14 +74,14 @@ def units() -> list[Unit]:
 
 
 @functools.cache
-def _tools_hash() -> str:
-    version = _succeed("dpkg-query", "-W", "clang-tidy-14")
-    return hashlib.sha256((version + read(PLUGIN)).encode()).hexdigest()[:16]
+def _tool_versions() -> str:
+    return _succeed("dpkg-query", "-W", "clang-tidy-22") + _succeed("c++", "-dumpfullversion")
 
 
-def _plugin() -> pathlib.Path:
-    return cached(f"lint/plugin-{_tools_hash()}.so",
-                  lambda file: _succeed("clang++-14", *PLUGIN_FLAGS, "-shared", "-fPIC", PLUGIN, "-o", file))
+@functools.cache
+def _standard_library() -> tuple[str, ...]:
+    """Flags that make clang read the headers of the GCC that builds, and not those of Debian's older one."""
+    return (f"--gcc-install-dir={pathlib.Path(_succeed('c++', '-print-libgcc-file-name').strip()).parent}",)
 
 
 def tidy(unit: Unit) -> str:
@@ -99,8 +97,8 @@ def tidy(unit: Unit) -> str:
     with tempfile.TemporaryDirectory() as folder:
         joined = pathlib.Path(folder, "joined.cpp")
         joined.write_text("".join(texts), encoding="utf-8")
-        result = _run("clang-tidy-14", f"--load={_plugin()}", f"--config-file={ROOT / '.clang-tidy'}", "--quiet",
-                      joined, "--", f"-I{unit.root}", *unit.flags)
+        result = _run("clang-tidy-22", f"--config-file={ROOT / '.clang-tidy'}", "--quiet",
+                      joined, "--", f"-I{unit.root}", *_standard_library(), *unit.flags)
     if result.returncode == 0 and "error:" not in result.stdout:
         return ""
     said = (result.stdout + result.stderr).replace(f"{unit.root}/", "")
@@ -108,7 +106,7 @@ def tidy(unit: Unit) -> str:
 
 
 def _tidy_unless_remembered(unit: Unit) -> str:
-    looked_at = [_tools_hash(), read(__file__), read(".clang-tidy"), unit.sources, sorted(unit.texts().items()),
+    looked_at = [_tool_versions(), read(__file__), read(".clang-tidy"), unit.sources, sorted(unit.texts().items()),
                  [flag.replace(str(unit.root), "") for flag in unit.flags]]
     mark = REMEMBERED / hashlib.sha256(json.dumps(looked_at).encode()).hexdigest()
     if mark.exists():
@@ -121,7 +119,7 @@ def _tidy_unless_remembered(unit: Unit) -> str:
 
 def tidy_all(all_units: Iterable[Unit]) -> str:
     """The findings in all of them. A unit that was clean is read again only when it has changed."""
-    _plugin()  # Also creates the folder of the marks.
+    REMEMBERED.mkdir(parents=True, exist_ok=True)
     with concurrent.futures.ThreadPoolExecutor(PROCESSORS) as pool:
         return "\n".join(filter(None, pool.map(_tidy_unless_remembered, all_units)))
 

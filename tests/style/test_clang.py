@@ -9,42 +9,13 @@ from tree import LIBRARIES, read, sources
 
 MOVED = "inline std::string NAME(std::string a) { std::string b = std::move(a); return b + a; }\n"
 STANDARD_HEADERS = "#include <string>\n#include <utility>\n"
-COROUTINES = """\
-#include <boost/asio/awaitable.hpp>
-#include <functional>
-#include <string>
-#include <string_view>
-struct Options { std::string name; };
-boost::asio::awaitable<void> g(Options options);
-boost::asio::awaitable<void> h(std::function<std::string()> function);
-boost::asio::awaitable<void> i(std::string text);
-boost::asio::awaitable<void> j(std::string_view text);
-boost::asio::awaitable<bool> ready();
-boost::asio::awaitable<int> number();
-"""
-MISCOMPILED = [
-    'co_await g(Options{"a"});',
-    'co_await g({.name = "a"});',
-    'co_await h([text = std::string("a")] { return text; });',
-    'co_await i(argument ? name + ":" : name);',
-    "co_await i(argument ? name : std::string());",
-    "if (co_await ready()) co_return;",
-    "while (!co_await ready()) {}",
-    "switch (co_await number()) { default: break; }",
-    "bool chosen = argument ? co_await ready() : false; (void)chosen;",
-]
-WELL_COMPILED = [
-    'auto options = Options{"a"}; if (argument) co_await g(std::move(options));',
-    'co_await j(argument ? "none" : std::string_view(name));',
-    "if (auto result = co_await ready(); !result) co_return;",
-]
 
 
 def planted(root: pathlib.Path, files: dict[str, str]) -> clang.Unit:
     for name, text in files.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
-    return clang.Unit(tuple(name for name in files if name.endswith(".cpp")), ("-std=c++20",), root)
+    return clang.Unit(tuple(name for name in files if name.endswith(".cpp")), ("-std=c++23",), root)
 
 
 def places(findings: str, check: str) -> set[str]:
@@ -108,14 +79,3 @@ def test_a_clean_result_is_forgotten_when_a_header_changes(tmp_path: pathlib.Pat
 
 def test_what_does_not_compile_is_a_finding(tmp_path: pathlib.Path) -> None:
     assert "a.cpp:1" in clang.tidy_all([planted(tmp_path, {"a.cpp": "int a = b;\n"})])
-
-
-def test_a_co_await_that_the_compiler_gets_wrong_is_found_and_no_other(tmp_path: pathlib.Path) -> None:
-    functions = "".join(f"boost::asio::awaitable<void> f{number}(bool argument, std::string name) {{ {statement} }}\n"
-                        for number, statement in enumerate(MISCOMPILED + WELL_COMPILED))
-    unit = planted(tmp_path, {"a.hpp": COROUTINES + functions, "a.cpp": '#include "a.hpp"\n'})
-    first = COROUTINES.count("\n") + 1
-    findings = clang.tidy_all([unit])
-    assert "clang-diagnostic-error" not in findings
-    assert places(findings, "dockherd-miscompiled-co-await") == {
-        f"a.hpp:{line}" for line in range(first, first + len(MISCOMPILED))}

@@ -71,8 +71,7 @@ class RecordingDiscoveryListener : public DiscoveryListener {
   void on_departure(const NodeId& peer) override { departures.push_back(peer); }
 
   bool saw(const NodeId& peer, const std::string& endpoint) const {
-    return std::find(sightings.begin(), sightings.end(), std::pair(peer, endpoint)) !=
-           sightings.end();
+    return std::ranges::contains(sightings, std::pair(peer, endpoint));
   }
   bool saw(const NodeId& peer) const {
     return std::any_of(sightings.begin(), sightings.end(),

@@ -30,7 +30,8 @@ bool become_root_of_a_user_namespace() {
 
 bool make_namespace() {
   if (unshare(CLONE_NEWNET) != 0 && !become_root_of_a_user_namespace()) return false;
-  return std::system("ip link set lo up") == 0;  // NOLINT(cert-env33-c): fixed text.
+  // NOLINTNEXTLINE(bugprone-command-processor): the command is fixed.
+  return std::system("ip link set lo up") == 0;
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
 #include "agent/controllers/certificates/certificate_rules.hpp"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 
-#include "base/contains.hpp"
 #include "base/host_names.hpp"
 #include "base/split.hpp"
 
@@ -46,9 +46,9 @@ std::string why_no_name_of_dns(const std::string& name, const config::AcmeOption
   constexpr std::string_view reserved[] = {"local", "internal", "test", "invalid", "example",
                                            "lan",   "home",     "corp", "arpa"};
   const std::string_view last = std::string_view(name).substr(name.rfind('.') + 1);
-  const bool is_public_authority = acme.directory.find("letsencrypt.org/") != std::string::npos;
+  const bool is_public_authority = acme.directory.contains("letsencrypt.org/");
   if (!is_host_pattern(name) || last == name || last == "localhost" || digits_of(last) >= 0 ||
-      (is_public_authority && contains(reserved, last)))
+      (is_public_authority && std::ranges::contains(reserved, last)))
     return "it is not a public DNS name";
   return "";
 }

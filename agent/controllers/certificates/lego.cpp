@@ -60,7 +60,7 @@ struct LegoAttempt {
 
   bool needs_registration(const Result<std::string>& outcome) const {
     return version == LegoVersion::v5 && !outcome &&
-           outcome.error().message.find(acme_unknown_account) != std::string::npos;
+           outcome.error().message.contains(acme_unknown_account);
   }
 };
 

@@ -152,7 +152,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   for (const auto& [name, node] : plan.nodes)
     if (node.state == "running") started.insert(name);
   const auto is_due = [&due](std::string_view operation) {
-    return std::ranges::count(due, operation, &NodeChange::operation) > 0;
+    return std::ranges::contains(due, operation, &NodeChange::operation);
   };
   const bool creates = is_due("create-container");
   if (creates) {

@@ -139,7 +139,7 @@ asio::awaitable<void> ClusterHost::revive(const Cluster& cluster, bool lost_file
     const bool stops = lost_files && member_at(state, {"Running"}) == true;
     if (stops) co_await own_containers_.act_on(id, ContainerOperation::stop);
     if (!node_name(cluster, container).empty() &&
-        (stops || find_text(state, "Error").find(cluster.id) != std::string::npos))
+        (stops || find_text(state, "Error").contains(cluster.id)))
       nodes.push_back(id);
   }
   if (!cluster.stopped.empty()) co_return;

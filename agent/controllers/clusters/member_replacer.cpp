@@ -1,5 +1,7 @@
 #include "agent/controllers/clusters/member_replacer.hpp"
 
+#include <algorithm>
+
 #include "agent/claims/user_rules.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/remote_move.hpp"
@@ -19,7 +21,7 @@ bool keeps_its_host(json old, json next) {
   }
   const auto is_within = [](const auto& some, const auto& all) {
     return std::ranges::all_of(
-        some, [&all](const auto& each) { return std::ranges::count(all, each) > 0; });
+        some, [&all](const auto& each) { return std::ranges::contains(all, each); });
   };
   return is_within(after->volumes, before->volumes) && is_within(after->folders, before->folders);
 }

@@ -24,7 +24,7 @@ std::int64_t size_at_daemon(std::string_view log) {
   for (const char letter : log) {
     const auto byte = static_cast<unsigned char>(letter);
     if (letter == '\n') size += bytes_around_a_line;
-    if (std::string_view("\n\r\t\"\\").find(letter) != std::string_view::npos) {
+    if (std::string_view("\n\r\t\"\\").contains(letter)) {
       size += 2;
     } else if (byte < ' ' || letter == '<' || letter == '>' || letter == '&') {
       size += 6;

@@ -1,8 +1,9 @@
 #include "agent/controllers/projects/brought_images.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/services/swarm_ids.hpp"
 #include "agent/store/agent_steps.hpp"
-#include "base/contains.hpp"
 #include "base/pinned_image_names.hpp"
 #include "base/split.hpp"
 #include "base/words.hpp"
@@ -59,7 +60,7 @@ asio::awaitable<std::function<void()>> BroughtImages::before_request(
   if (image.size() > max_image_name) co_return afterwards;
   if (header.empty()) {
     news.claimed.push_back(image);
-    if (std::ranges::count(list.pulled, image, &PulledImage::name) > 0) announce(news);
+    if (std::ranges::contains(list.pulled, image, &PulledImage::name)) announce(news);
   } else if (is_tagging) {
     news.builds.push_back({image, 0, digits_of(header)});
     announce(news);
@@ -93,7 +94,8 @@ asio::awaitable<void> BroughtImages::leave_to_user(std::string image) {
   const std::vector<std::string> tags = tags_of_image(*inspection);
   BroughtList news;
   for (const PulledImage& each : list.pulled) {
-    if (each.owns_name && (each.fingerprint == fingerprint || contains(tags, each.name)))
+    if (each.owns_name &&
+        (each.fingerprint == fingerprint || std::ranges::contains(tags, each.name)))
       news.claimed.push_back(each.name);
   }
   if (!news.claimed.empty()) announce(news);
@@ -151,7 +153,8 @@ void BroughtImages::announce(const BroughtList& news) {
 }
 
 void BroughtImages::take(const BroughtList& news) {
-  for (PulledImage& image : list.pulled) image.owns_name &= !contains(news.claimed, image.name);
+  for (PulledImage& image : list.pulled)
+    image.owns_name &= !std::ranges::contains(news.claimed, image.name);
   for (PulledImage image : news.pulled) {
     image.time = wall_seconds(herd_);
     image.owns_name |= std::ranges::any_of(list.pulled, [&image](const PulledImage& earlier) {

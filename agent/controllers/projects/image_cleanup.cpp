@@ -123,8 +123,7 @@ std::vector<std::string> ImageCleanup::removable(const std::vector<LocalImage>& 
     }
     // It was pulled by its digest, or a later pull has taken its tag.
     const auto is_outdated = [&](const PulledImage* each) {
-      return each->name.find('@') == std::string::npos ||
-             (each->owns_name && is_due(each->name, circumstances));
+      return !each->name.contains('@') || (each->owns_name && is_due(each->name, circumstances));
     };
     if (image.tags.empty() && !pulls.empty() && std::ranges::all_of(pulls, is_outdated))
       names.push_back(image.id);

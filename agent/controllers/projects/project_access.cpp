@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/project_labels.hpp"
 #include "base/split.hpp"
 #include "base/text.hpp"
@@ -59,7 +60,8 @@ class ProjectAccess {
   void add_members(const json& object, std::string_view harmless) {
     const auto known = split_at(harmless, " ");
     for (const auto& [member, value] : object.items()) {
-      if (!contains(known, member) && value != false) add("the setting " + member, value);
+      if (!std::ranges::contains(known, member) && value != false)
+        add("the setting " + member, value);
     }
   }
 
@@ -67,12 +69,12 @@ class ProjectAccess {
   void add_labels(const model::ServiceLabels& labels) {
     const auto known = split_at(harmless_labels, " ");
     for (const auto& [key, value] : labels) {
-      const bool is_default_name = key == model::container_name_extension &&
-                                   (value + ".").find("-1." + project_ + ".") != std::string::npos;
+      const bool is_default_name =
+          key == model::container_name_extension && (value + ".").contains("-1." + project_ + ".");
       const bool has_effect = std::ranges::any_of(
           std::array{"dockherd.", "com.docker.", "traefik.", "caddy"},
           [label = lower_case(key)](const char* prefix) { return label.starts_with(prefix); });
-      if (has_effect && !is_default_name && !contains(known, key))
+      if (has_effect && !is_default_name && !std::ranges::contains(known, key))
         add(fmt::format("the label {}={}", key, value));
     }
   }

@@ -2,9 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "agent/controllers/routes/route_files.hpp"
 #include "agent/controllers/services/secret.hpp"
-#include "base/contains.hpp"
 #include "base/project_labels.hpp"
 #include "base/route_labels.hpp"
 #include "base/split.hpp"
@@ -140,7 +141,7 @@ std::vector<std::string> risks_of(const ReleaseContents& contents, const Observe
     const std::vector<std::string> known = routes_of_spec(before);
     for (const std::string& route : routes_of_spec(service.spec)) {
       const auto other = surroundings.routes.find(route);
-      if (other != surroundings.routes.end() && !contains(known, route))
+      if (other != surroundings.routes.end() && !std::ranges::contains(known, route))
         risks.push_back(fmt::format("{} will get a share of the requests for {}, which {} serves",
                                     service.spec.key, route.substr(0, route.size() - 1),
                                     other->second));

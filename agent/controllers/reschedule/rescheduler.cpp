@@ -86,7 +86,7 @@ void Rescheduler::observe(Orphan& orphan) const {
   // A host that is not remembered as lost would be missing when the sides of a split are compared.
   const auto lost = herd_.nodes.lost(herd_.clock.now(), NodeTable::Forgotten::included);
   state.is_host_lost = herd_.nodes.named(orphan.hostname).empty() &&
-                       std::ranges::count(lost, orphan.hostname, &LostNode::hostname) > 0;
+                       std::ranges::contains(lost, orphan.hostname, &LostNode::hostname);
   state.is_name_taken = !herd_.directory.named(orphan.specification.name).candidates.empty();
   state.side_acts_from = acts_from_;
   state.holders_before.reset();

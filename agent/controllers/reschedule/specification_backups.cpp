@@ -1,9 +1,9 @@
 #include "agent/controllers/reschedule/specification_backups.hpp"
 
+#include <algorithm>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "agent/runtime/local_data.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "base/move_names.hpp"
@@ -120,7 +120,7 @@ void SpecificationBackups::agents_changed() {
 void SpecificationBackups::tell_again(const NodeId& holder) {
   for (const auto& [id, own] : own_) {
     const auto& holders = own.told.holders;
-    if (!contains(holders, holder)) continue;
+    if (!std::ranges::contains(holders, holder)) continue;
     herd_.bus.notify(holder, std::string(topic_specification), encode_specification(own.told));
   }
 }
@@ -201,7 +201,7 @@ void SpecificationBackups::tell(Own& own) {
 
 void SpecificationBackups::tell_gone(const Own& own, const std::vector<NodeId>& except) {
   for (const NodeId& holder : own.told.holders) {
-    if (contains(except, holder)) continue;
+    if (std::ranges::contains(except, holder)) continue;
     herd_.bus.notify(holder, std::string(topic_specification_gone), quote_json(own.told.id));
   }
 }

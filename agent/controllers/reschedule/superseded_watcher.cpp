@@ -5,7 +5,6 @@
 #include "agent/runtime/away_hosts.hpp"
 #include "agent/runtime/local_data.hpp"
 #include "agent/state/notice_codec.hpp"
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/limits.hpp"
 #include "docker_client/docker_codec.hpp"
@@ -48,8 +47,7 @@ SupersededWatcher::SupersededWatcher(Herd& herd, docker_client::Docker& docker,
 void SupersededWatcher::listed(const docker_client::ContainerSummary& summary) {
   data_warnings_.listed(summary);
   const auto label = summary.labels.find(supersedes_label);
-  const bool retired =
-      !summary.names.empty() && summary.names.front().find(retired_mark) != std::string::npos;
+  const bool retired = !summary.names.empty() && summary.names.front().contains(retired_mark);
   const bool replaces = label != summary.labels.end() && !retired;
   // A container that was never started replaces nothing: only the old one may be running.
   const bool never_ran = summary.state == "created";
@@ -147,7 +145,7 @@ bool SupersededWatcher::stays_before(const Replacing& one, const Replacing& othe
 /// replaces the other.
 std::vector<std::string> SupersededWatcher::made_beside(const Replacing& other) const {
   const auto replaces = [](const Replacing& one, const std::string& id) {
-    return contains(one.ids, id);
+    return std::ranges::contains(one.ids, id);
   };
   std::vector<std::string> made;
   for (const auto& [id, own] : replacing_) {

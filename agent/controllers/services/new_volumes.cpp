@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/contains.hpp"
 #include "base/event_time.hpp"
 #include "base/json_path.hpp"
 #include "placement/data_places.hpp"
@@ -17,7 +16,7 @@ void label_new_volumes(json& body, const std::vector<std::string>& volumes,
     const auto has_it = [&name](const placement::HostFacts& host) {
       return host.volumes.contains(name);
     };
-    if (contains(volumes, name) && std::ranges::none_of(hosts, has_it))
+    if (std::ranges::contains(volumes, name) && std::ranges::none_of(hosts, has_it))
       mount["VolumeOptions"]["Labels"][std::string(placement::created_label)] =
           event_time_text(std::chrono::nanoseconds(now.time_since_epoch()).count());
   }

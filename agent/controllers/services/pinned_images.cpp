@@ -1,5 +1,7 @@
 #include "agent/controllers/services/pinned_images.hpp"
 
+#include <algorithm>
+
 #include "agent/runtime/replace/same_image.hpp"
 #include "base/pinned_image_names.hpp"
 #include "compose/translation/project_facts.hpp"
@@ -66,8 +68,7 @@ asio::awaitable<Result<bool>> PinnedImages::pin(ImageReference image) {
   const auto named = co_await own.inspect_image(image.name);
   if (!named) co_return named.error();
   if (!image.matches(*named)) co_return false;
-  if (std::ranges::count(strings_in(member_at(*named, {"RepoTags"})), image.pin) > 0)
-    co_return true;
+  if (std::ranges::contains(strings_in(member_at(*named, {"RepoTags"})), image.pin)) co_return true;
   const auto tagged =
       co_await own.post("/images/" + find_text(*named, "Id") + "/tag?" + repo_and_tag(image.pin));
   if (tagged) co_return true;

@@ -4,7 +4,6 @@
 
 #include "agent/controllers/services/short_runs.hpp"
 #include "agent/controllers/services/update_plan.hpp"
-#include "base/contains.hpp"
 
 namespace dockherd::agent {
 

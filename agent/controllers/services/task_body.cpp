@@ -111,6 +111,7 @@ json labels_of_task(const TaskContext& context) {
                  {service_task_label, std::to_string(task.serial)}});
   if (revision.is_global) labels[global_service_label] = "";
   std::vector<std::string> addresses;
+  addresses.reserve(revision.addresses.size());
   for (const auto& [network, address] : revision.addresses)
     addresses.push_back((network + "=").append(halves_of(address, '/').first));
   if (!addresses.empty()) labels[virtual_addresses_label] = join(addresses, ",");
@@ -181,6 +182,7 @@ void add_extension(const TaskContext& context, json& body) {
 
 std::vector<TaskFile> files_of(const TaskRevision& revision, const ServiceTask& task) {
   std::vector<TaskFile> files;
+  files.reserve(revision.task.files.size());
   for (const model::FileReference& file : revision.task.files)
     files.push_back({{file.key},
                      file.id,

@@ -1,8 +1,9 @@
 #include "agent/controllers/services/task_needs.hpp"
 
 #include <fmt/format.h>
+#include <algorithm>
+
 #include "agent/controllers/services/task_context.hpp"
-#include "base/contains.hpp"
 #include "base/split.hpp"
 #include "model/service_extensions.hpp"
 #include "placement/create_rules.hpp"
@@ -30,7 +31,7 @@ void add_extended_needs(const TaskRevision& revision, TaskNeeds& needs) {
   for (const std::string& bind : strings_in(member_at(host_config, {"Binds"}))) {
     const auto parts = split_at(bind, ":");
     if (parts.size() < 2 || placement::is_system_path(parts[0])) continue;
-    const bool writes = parts.size() < 3 || !contains(split_at(parts[2], ","), "ro");
+    const bool writes = parts.size() < 3 || !std::ranges::contains(split_at(parts[2], ","), "ro");
     const bool is_folder = bind.starts_with('/');
     needs.wants_to_be_alone |= writes;
     if (revision.is_global) continue;
@@ -45,7 +46,8 @@ void add_extended_needs(const TaskRevision& revision, TaskNeeds& needs) {
   const std::string others =
       model::extension_text(revision.service_labels, model::colocate_extension);
   for (const std::string_view volume : split_at(others, ",")) {
-    if (!revision.is_global && !contains(needs.volumes, volume)) needs.volumes.emplace_back(volume);
+    if (!revision.is_global && !std::ranges::contains(needs.volumes, volume))
+      needs.volumes.emplace_back(volume);
   }
 }
 

@@ -11,7 +11,6 @@
 #include "agent/controllers/services/task_socket.hpp"
 #include "agent/controllers/workloads/owners.hpp"
 #include "agent/runtime/replace/same_image.hpp"
-#include "base/contains.hpp"
 #include "base/move_names.hpp"
 #include "base/project_labels.hpp"
 #include "base/service_names.hpp"
@@ -207,12 +206,13 @@ asio::awaitable<Result<engine_api::HostChoice>> TaskOperations::find_volumes(
     rejection.is_of_data = true;
     co_return Error(errc::declined, "its volumes were on " + last->first + ", which is silent");
   }
-  if (choice && contains(choice->eligible, daemons_.hosts().self().view.id)) co_return choice;
+  if (choice && std::ranges::contains(choice->eligible, daemons_.hosts().self().view.id))
+    co_return choice;
   rejection.is_of_data = true;
   if (!choice) co_return choice;
   std::string why = "its volumes are elsewhere";
   for (const placement::HostFacts& host : choice->facts) {
-    if (contains(choice->eligible, host.id)) rejection.only_on.push_back(host.name);
+    if (std::ranges::contains(choice->eligible, host.id)) rejection.only_on.push_back(host.name);
   }
   for (const auto& refusal : choice->refusals) {
     if (refusal.host == herd_.settings.hostname) why = refusal.reason;
@@ -232,7 +232,7 @@ void TaskOperations::refresh_rules(const std::string& name, json& labels) {
   const std::string task = find_text(labels, swarm_task_label);
   const ServiceBook::Entry* const entry = services_.find(name.substr(0, name.find('.')));
   if (entry != nullptr && is_service_task(name, task) &&
-      std::ranges::count(entry->service->tasks, task, &ServiceTask::id) > 0)
+      std::ranges::contains(entry->service->tasks, task, &ServiceTask::id))
     write_allowed_hosts(entry->service->spec.settings, hosts_.all(), labels);
 }
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "agent/controllers/services/host_match.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 #include "engine_api/images/architecture.hpp"
 #include "placement/scheduler.hpp"
@@ -125,7 +124,7 @@ std::string TaskScheduler::why_not(const ServiceTask& task, const ServiceHost& h
   for (const std::string& port : wanted.host_ports) {
     if (count_in(taken.ports, port) > 0) return "host-mode port " + port + " is in use";
   }
-  return contains(task.avoids, host.name) ? "it has rejected the task" : "";
+  return std::ranges::contains(task.avoids, host.name) ? "it has rejected the task" : "";
 }
 
 const TaskLedger::Primary* TaskScheduler::primary_of(const ServiceTask& task) {
@@ -154,7 +153,7 @@ std::string TaskScheduler::host_of_data(const ServiceTask& task) {
   std::string home = home_of(task);
   const auto host = hosts_.find(home);
   if (task.has_own_volumes || host == hosts_.end() || host->second.presence != Presence::up ||
-      contains(task.avoids, home))
+      std::ranges::contains(task.avoids, home))
     return home;
   // A drain may have taken the volume away, or a user has removed it. Any other host finds that
   // out, and rejects the task unless it would have the data.
@@ -210,7 +209,8 @@ Result<std::string> TaskScheduler::choose(const ServiceTask& task,
   Hosts fitting;
   std::map<std::string, std::vector<std::string>> refusals;
   for (const auto& [name, host] : hosts_) {
-    if ((!only_on.empty() && !contains(only_on, name)) || (!of_data.empty() && name != of_data))
+    if ((!only_on.empty() && !std::ranges::contains(only_on, name)) ||
+        (!of_data.empty() && name != of_data))
       continue;
     if (const std::string why = why_not(task, host); why.empty()) {
       fitting.push_back(&host);

@@ -1,6 +1,7 @@
 #include "agent/controllers/services/task_socket.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
+
 #include "base/json_path.hpp"
 #include "base/split.hpp"
 
@@ -26,7 +27,7 @@ std::vector<json> take_socket_mounts(json& body, const std::string& socket) {
     std::erase_if(list->get_ref<json::array_t&>(), [&take](const json& bind) {
       const auto parts = split_at(bind.get_ref<const std::string&>(), ":");
       return parts.size() > 1 &&
-             take(parts[0], parts[1], contains(split_at(parts.back(), ","), "ro"));
+             take(parts[0], parts[1], std::ranges::contains(split_at(parts.back(), ","), "ro"));
     });
   }
   return mounts;

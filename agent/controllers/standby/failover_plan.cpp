@@ -1,7 +1,6 @@
 #include "agent/controllers/standby/failover_plan.hpp"
 
 #include <algorithm>
-#include "base/contains.hpp"
 #include "base/json_path.hpp"
 #include "base/text.hpp"
 #include "placement/create_rules.hpp"
@@ -135,7 +134,7 @@ void fail_over(VolumeGroup& group, const FailoverChoice& choice, bool is_copied,
   for (GroupContainer& container : group.containers) {
     old.containers.push_back(container.id);
     if (!container.body.is_null() && !choice.has_moved &&
-        std::ranges::count(group.to_start, container.name, &GroupContainer::name) == 0)
+        !std::ranges::contains(group.to_start, container.name, &GroupContainer::name))
       group.to_start.push_back(container);
   }
   add_former(group, std::move(old));
@@ -174,7 +173,7 @@ std::vector<json> take_anonymous_mounts(json& host_config, const VolumeGroup& gr
       taken.push_back({{"Type", "volume"},
                        {"Source", source},
                        {"Target", target},
-                       {"ReadOnly", contains(split_at(options, ","), "ro")}});
+                       {"ReadOnly", std::ranges::contains(split_at(options, ","), "ro")}});
     } else {
       host_config["Binds"].push_back(bind);
     }
@@ -198,7 +197,7 @@ std::vector<std::string> missing_partners(const VolumeGroup& group, bool of_runn
         partners.emplace(halves_of(text, ':').first.substr(text.starts_with('/') ? 1 : 0));
     }
     for (const std::string& partner : partners) {
-      if (std::ranges::count(group.containers, partner, &GroupContainer::name) == 0)
+      if (!std::ranges::contains(group.containers, partner, &GroupContainer::name))
         sentences.push_back(container.name + " cannot start without the container " + partner +
                             ", which mounts none of its volumes and so does not fail over");
     }
@@ -208,6 +207,7 @@ std::vector<std::string> missing_partners(const VolumeGroup& group, bool of_runn
 
 std::vector<std::string> failover_notes(const VolumeGroup& group, const FailoverChoice& choice) {
   std::vector<std::string> notes;
+  notes.reserve(choice.passed_over.size());
   for (const std::string& host : choice.passed_over)
     notes.push_back(host + " may have a newer copy, which it will keep under another name");
   if (choice.has_moved) return notes;

@@ -7,7 +7,6 @@
 #include "agent/controllers/standby/volume_places.hpp"
 #include "agent/runtime/replace/move_plan.hpp"
 #include "agent/store/split_guard.hpp"
-#include "base/contains.hpp"
 #include "base/hex.hpp"
 #include "base/text.hpp"
 #include "placement/volume_home.hpp"

@@ -1,8 +1,9 @@
 #include "agent/controllers/standby/handover.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
-#include "base/contains.hpp"
 
 namespace dockherd::agent {
 
@@ -80,7 +81,8 @@ std::vector<GroupVersion> Handover::groups_with(const std::vector<std::string>& 
   std::vector<GroupVersion> groups;
   for (const std::string& volume : volumes) {
     const GroupVersion group = book_.with_volume(volume);
-    if (group != nullptr && group->primary == herd_.settings.hostname && !contains(groups, group))
+    if (group != nullptr && group->primary == herd_.settings.hostname &&
+        !std::ranges::contains(groups, group))
       groups.push_back(group);
   }
   return groups;
@@ -112,7 +114,9 @@ asio::awaitable<Result<bool>> Handover::begin_move(const MoveRecord& record) {
         return Error(errc::declined,
                      record.to + " has not yet set aside its data from before a failover");
       // Those that stay get a record of their own.
-      const auto stays = [&](const auto& each) { return !contains(record.volumes, each.first); };
+      const auto stays = [&](const auto& each) {
+        return !std::ranges::contains(record.volumes, each.first);
+      };
       if (next.is_being_taken_over() && std::ranges::any_of(next.volumes, stays))
         return Error(errc::declined, "the volume " + next.names() + " is still failing over to " +
                                          next.primary + ": see dockherd volume ls");

@@ -59,7 +59,7 @@ void MountedVolumes::listed(const docker_client::ContainerSummary& summary) {
       herd_.tasks.spawn("unused helper", remove_unless_it_runs(summary.id));
     return;
   }
-  if (summary.raw.find("\"volume\"") == std::string::npos) return;
+  if (!summary.raw.contains("\"volume\"")) return;
   const json entry = json_or_null(summary.raw);
   const OwnContainer own = own_container(summary, name);
   const std::string command = find_text(entry, "Command");

@@ -1,7 +1,8 @@
 #include "agent/controllers/standby/primary_guard.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/leader.hpp"
-#include "base/contains.hpp"
 #include "base/text.hpp"
 
 namespace dockherd::agent {
@@ -203,7 +204,7 @@ std::vector<Mounter> PrimaryGuard::note_stopping(Guarded& guarded) const {
   std::erase_if(running, std::not_fn(&Mounter::runs));
   for (const Mounter& mounter : running) {
     if (mounter.service.empty() && !mounter.is_herds_own && !mounter.is_of_a_job &&
-        !contains(guarded.note.stopped, mounter.id))
+        !std::ranges::contains(guarded.note.stopped, mounter.id))
       guarded.note.stopped.push_back(mounter.id);
   }
   return running;
@@ -411,7 +412,7 @@ std::string PrimaryGuard::why_not_ready(const KnownGroup& group) const {
 
 bool PrimaryGuard::has_stopped(const std::string& container) const {
   return std::ranges::any_of(guarded_, [&container](const auto& each) {
-    return contains(each.second->note.stopped, container);
+    return std::ranges::contains(each.second->note.stopped, container);
   });
 }
 

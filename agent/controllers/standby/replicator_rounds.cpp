@@ -32,7 +32,7 @@ bool has_bounds(const VolumeGroup& group, const std::string& host) {
 
 /// The carrier's refusal of `copy-commit`.
 bool is_rolled_back_copy(const Error& error) {
-  return error.message.find("the copy was rolled back") != std::string::npos;
+  return error.message.contains("the copy was rolled back");
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ asio::awaitable<Result<void>> Restic::open(std::string secret, std::string volum
   repository_ = *repository;
   const auto tool = co_await tools_.with_host_programs(volume, repository_.folder);
   // It is not created: the storage that is to be mounted there may be missing.
-  if (!tool && tool.error().message.find("bind source path does not exist") != std::string::npos)
+  if (!tool && tool.error().message.contains("bind source path does not exist"))
     co_return Error(errc::declined, herd_.settings.hostname + " has no folder " +
                                         repository_.folder +
                                         " for the repository: create or mount it on each host");
@@ -77,7 +77,7 @@ asio::awaitable<Result<std::string>> Restic::run(std::string command) {
       co_return Error(errc::declined,
                       "restic is not installed on " + host + ": apt install restic");
     // Only newer ones have an exit code for that.
-    const bool is_locked = answer->output.find("already locked") != std::string::npos;
+    const bool is_locked = answer->output.contains("already locked");
     if (!is_locked || herd_.clock.now() > deadline)
       co_return Error(errc::docker_refused,
                       "restic: " + restic_complaint(repository_.without_secrets(answer->output)));
@@ -96,9 +96,8 @@ asio::awaitable<std::string> Restic::option_if_known(std::string command, std::s
 asio::awaitable<Result<Snapshots>> Restic::snapshots() {
   const auto output = co_await run("restic snapshots --json --no-lock");
   // Older ones say no more than that its config cannot be opened.
-  if (!output &&
-      (output.error().message.find("repository does not exist") != std::string::npos ||
-       output.error().message.find("/repository/config: no such file") != std::string::npos))
+  if (!output && (output.error().message.contains("repository does not exist") ||
+                  output.error().message.contains("/repository/config: no such file")))
     co_return Snapshots();
   if (!output) co_return output.error();
   co_return Snapshots(read_snapshots(*output));

@@ -1,5 +1,7 @@
 #include "agent/controllers/standby/restore.hpp"
 
+#include <algorithm>
+
 #include "agent/controllers/standby/failover_plan.hpp"
 #include "agent/controllers/standby/volume_steps.hpp"
 #include "base/hex.hpp"
@@ -82,7 +84,7 @@ Result<GroupVersion> Restorer::check(const RestoreOrder& order) const {
   for (const Mounter& mounter : mounted_.of(targets)) {
     if (mounter.runs() &&
         (group == nullptr || group->primary != self ||
-         std::ranges::count(group->containers, mounter.id, &GroupContainer::id) == 0))
+         !std::ranges::contains(group->containers, mounter.id, &GroupContainer::id)))
       return Error(
           errc::declined,
           mounter.name +

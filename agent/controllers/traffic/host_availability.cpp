@@ -1,8 +1,9 @@
 #include "agent/controllers/traffic/host_availability.hpp"
 
+#include <algorithm>
+
 #include "agent/state/notice_codec.hpp"
 #include "agent/store/split_guard.hpp"
-#include "base/contains.hpp"
 
 namespace dockherd::agent {
 
@@ -28,7 +29,7 @@ HostAvailability::HostAvailability(Herd& herd, const NodePorts& ports, const Sto
     departed_.erase(peer.hostname);
     if (peer.said_goodbye) {
       departed_.insert(peer.hostname);
-    } else if (!contains(unreached_, peer.hostname)) {
+    } else if (!std::ranges::contains(unreached_, peer.hostname)) {
       unreached_.push_back(peer.hostname);
     }
   });
@@ -43,7 +44,7 @@ void HostAvailability::find_unreached_hosts() {
   unreached_.clear();
   is_on_larger_side(herd_, store_, unreached_);
   for (const LostNode& host : herd_.nodes.missing(herd_.listed_hosts, herd_.clock.now())) {
-    if (!contains(unreached_, host.hostname)) unreached_.push_back(host.hostname);
+    if (!std::ranges::contains(unreached_, host.hostname)) unreached_.push_back(host.hostname);
   }
   std::erase_if(unreached_, [this](const std::string& host) { return has_said_goodbye(host); });
 }

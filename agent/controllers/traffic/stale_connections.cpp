@@ -1,6 +1,6 @@
 #include "agent/controllers/traffic/stale_connections.hpp"
 
-#include "base/contains.hpp"
+#include <algorithm>
 
 namespace dockherd::agent {
 
@@ -15,10 +15,10 @@ RemoteEnds remote_ends_of(const std::vector<Endpoint>& endpoints, const ServingH
     for (const model::PublishedPort& port : container.ports) {
       if (!port.is_udp) add(id, host.address, port.host);
     }
-    if (container.web.empty() || std::ranges::count(endpoints, id, &Endpoint::container) > 0)
+    if (container.web.empty() || std::ranges::contains(endpoints, id, &Endpoint::container))
       continue;
-    const bool is_on_host = std::ranges::count(container.addresses, model::hosts_network,
-                                               &model::NetworkAddress::network) > 0;
+    const bool is_on_host = std::ranges::contains(container.addresses, model::hosts_network,
+                                                  &model::NetworkAddress::network);
     add(id, host.address, is_on_host ? container.web_port : relay_port);
   }
   for (const Endpoint& endpoint : endpoints) add(endpoint.container, endpoint.address, 0);
@@ -33,7 +33,7 @@ std::vector<net::RemoteEnd> take_ends(RemoteEnds& all, const std::set<std::strin
   }
   std::erase_if(taken, [&all](const net::RemoteEnd& end) {
     return end.port != 0 && std::ranges::any_of(all, [&end](const auto& each) {
-             return contains(each.second, end);
+             return std::ranges::contains(each.second, end);
            });
   });
   return taken;

@@ -72,7 +72,7 @@ class Transfer {
     curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, smtp_reply_timeout_seconds);
     // A password is never sent in the clear. A relay that needs none often has no valid
     // certificate.
-    const bool has_password = delivery_.url.find('@') != std::string::npos;
+    const bool has_password = delivery_.url.contains('@');
     curl_easy_setopt(easy, CURLOPT_USE_SSL,
                      static_cast<long>(has_password ? CURLUSESSL_ALL : CURLUSESSL_NONE));
   }

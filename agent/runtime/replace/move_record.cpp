@@ -108,8 +108,8 @@ MoveEnding ending_of(const MoveRecord& record, const SeenContainer& old,
 MoveEnding ending_of_group(const std::vector<MoveEnding>& members, bool is_finishing) {
   using enum MoveEnding;
   if (is_finishing) return finish;
-  if (std::ranges::count(members, roll_back) > 0) return roll_back;
-  return std::ranges::count(members, wait) > 0 ? wait : finish;
+  if (std::ranges::contains(members, roll_back)) return roll_back;
+  return std::ranges::contains(members, wait) ? wait : finish;
 }
 
 bool may_discard(const MoveRecord& record, const SeenContainer& old, const SeenContainer& successor,

@@ -193,7 +193,7 @@ asio::awaitable<Result<void>> Mover::carry_out(std::shared_ptr<Move> move) {
 Result<void> Mover::gather(Move& move, const std::vector<MovePlan>& plans) {
   for (const auto& other : moves_) {
     const bool is_member =
-        std::ranges::count(plans, other->id, &MovePlan::id) > 0 && other.get() != &move;
+        std::ranges::contains(plans, other->id, &MovePlan::id) && other.get() != &move;
     if (is_member && !other->has_ended() &&
         (other->is_companion || !other->companions.empty() || !other->options.together))
       return Error(errc::declined,

@@ -135,7 +135,7 @@ asio::awaitable<Result<std::vector<MovePlan>>> PlanReader::read_group(
                       name + " shares a volume with it, and cannot move: " + plan.error().message);
     }
     for (const std::string& id : plan->sharers) {
-      if (std::ranges::count(ids, id) == 0) ids.push_back(id);
+      if (!std::ranges::contains(ids, id)) ids.push_back(id);
     }
     plans.push_back(*std::move(plan));
   }

@@ -14,14 +14,12 @@ std::string name_of_variable(const std::string& variable) {
 
 bool may_be_secret(const std::string& variable) {
   // An address with a password, or a key in PEM form.
-  if (variable.find('@') != std::string::npos || variable.find("-----") != std::string::npos)
-    return true;
+  if (variable.contains('@') || variable.contains("-----")) return true;
   std::string name = name_of_variable(variable);
   for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   constexpr std::string_view words[] = {"PASS", "SECRET", "TOKEN", "CREDENTIAL", "PRIVATE", "SALT",
                                         "AUTH", "PW",     "KEY",   "DSN",        "PIN"};
-  return std::ranges::any_of(
-      words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
+  return std::ranges::any_of(words, [&](std::string_view word) { return name.contains(word); });
 }
 
 /// "NAME=value" as `config` has it, or `otherwise`.

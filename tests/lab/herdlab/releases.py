@@ -30,8 +30,9 @@ def built(commit: str) -> pathlib.Path:
             processes.run([str(part) for part in command], cwd=folder, timeout=3600)
 
         _check_out(commit, folder)
-        # Less optimized than it was released, and so built sooner.
-        run("cmake", "--preset", "release", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og -DNDEBUG")
+        # With Debian's compiler, as it was released, but less optimized and so built sooner.
+        run("cmake", "--preset", "release", "-DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og -DNDEBUG",
+            "-DCMAKE_C_COMPILER=/usr/bin/gcc", "-DCMAKE_CXX_COMPILER=/usr/bin/g++")
         run("cmake", "--build", "build/release", "--target", "dockherd", "--parallel", processes.PROCESSORS)
         (folder / "bin").mkdir()
         for program in (folder / "build" / "release" / name for name in PROGRAMS):

@@ -22,7 +22,7 @@ void be_silent() {
 }
 
 bool concerns(const DockerRequest& request, const std::string& method, const std::string& part) {
-  return request.method == method && request.target.find(part) != std::string::npos;
+  return request.method == method && request.target.contains(part);
 }
 
 }  // namespace
@@ -140,6 +140,7 @@ engine_api::CreateAnswer SmallHerd::create(int through, const std::vector<int>& 
 
 std::vector<std::size_t> SmallHerd::counts() {
   std::vector<std::size_t> counts;
+  counts.reserve(hosts_.size());
   for (const auto& host : hosts_) counts.push_back(host->daemon().containers().size());
   return counts;
 }

@@ -65,7 +65,7 @@ struct BusAgent {
 
   asio::awaitable<Reply> answer(IncomingRequest request) {
     requests.push_back(request);
-    if (request.body.find("slow") != std::string::npos) {
+    if (request.body.contains("slow")) {
       try {
         co_await clock.sleep_until(clock.now() + 1h);
       } catch (const boost::system::system_error&) {
@@ -73,7 +73,7 @@ struct BusAgent {
         throw;
       }
     }
-    if (request.body.find("throw") != std::string::npos) throw std::runtime_error("broken");
+    if (request.body.contains("throw")) throw std::runtime_error("broken");
     co_return Reply(200, request.body);
   }
 

@@ -249,6 +249,7 @@ TEST_F(EventBusTest, a_foreign_peer_whispers_requests_and_gets_replies) {
 TEST_F(EventBusTest, a_shout_for_one_is_handled_by_exactly_one_member) {
   // One mailbox at each agent: what a peer does that sends a SHOUT to all members.
   std::vector<std::unique_ptr<Foreign>> peers;
+  peers.reserve(3);
   for (std::size_t i = 0; i < 3; ++i) {
     peers.push_back(std::make_unique<Foreign>(time, network, 20 + static_cast<int>(i),
                                               bus(i).self(), agents[i]->transport.endpoint()));

@@ -14,8 +14,7 @@ using namespace std::chrono_literals;
 using testing::IsEmpty;
 
 bool is_control(const Frames& frames, std::string_view kind) {
-  return frames.size() > 1 &&
-         frames[1].find("\"kind\":\"" + std::string(kind) + "\"") != std::string::npos;
+  return frames.size() > 1 && frames[1].contains("\"kind\":\"" + std::string(kind) + "\"");
 }
 
 class LivenessOfHerd : public testing::TestWithParam<int> {};

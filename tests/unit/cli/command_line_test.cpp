@@ -31,7 +31,7 @@ TEST(CommandLine, every_command_has_help_with_examples_and_is_in_the_overview) {
   for (const CommandEntry& entry : command_table()) {
     const std::string name(entry.name);
     const bool is_synonym = name == "register" || name == "unregister";
-    EXPECT_EQ(overview.find("\n  " + name + " ") == std::string::npos, is_synonym) << name;
+    EXPECT_EQ(!overview.contains("\n  " + name + " "), is_synonym) << name;
     const PrintAndExit help = printed({name, "--help"});
     EXPECT_EQ(help.exit_code, 0) << name;
     EXPECT_THAT(help.text, HasSubstr("Usage: dockherd " + name));

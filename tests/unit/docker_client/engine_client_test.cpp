@@ -104,7 +104,7 @@ TEST_F(EngineClientTest, a_create_whose_answer_is_lost_is_not_sent_twice) {
   int creates = 0;
   server.behaviour.act_before_raw_answer = true;
   server.behaviour.raw_answer = [&](const std::string&, const std::string& target) {
-    creates += target.find("/create") != std::string::npos ? 1 : 0;
+    creates += target.contains("/create") ? 1 : 0;
     return std::optional<std::string>("");
   };
   const auto created = create("");
@@ -158,7 +158,7 @@ TEST_F(EngineClientTest, an_answer_over_the_limit_does_not_hide_that_something_w
   server.behaviour.act_before_raw_answer = true;
   server.behaviour.raw_answer = [](const std::string&, const std::string& target) {
     std::optional<std::string> answer;
-    if (target.find("/create") != std::string::npos) {
+    if (target.contains("/create")) {
       answer = "HTTP/1.1 201 Created\r\nContent-Length: 1001\r\n\r\n" + std::string(1001, 'x');
     }
     return answer;
@@ -396,6 +396,7 @@ TEST_F(EngineStreamTest, events_arrive_in_order) {
   model.remove("web", WallTime(3s));
   spin([this] { return seen.lines.size() == 5; });
   std::vector<std::string> actions;
+  actions.reserve(seen.lines.size());
   for (const std::string& line : seen.lines) actions.push_back(decode_event(line)->action);
   EXPECT_THAT(actions, ElementsAre("create", "start", "kill", "die", "destroy"));
 }

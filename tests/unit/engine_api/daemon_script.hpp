@@ -35,7 +35,7 @@ class DaemonScript {
   }
   bool was_asked(const std::string& call) {
     const auto all = calls();
-    return std::find(all.begin(), all.end(), call) != all.end();
+    return std::ranges::contains(all, call);
   }
   /// The body of the last request that had one.
   std::string body() {

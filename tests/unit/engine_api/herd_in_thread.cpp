@@ -12,7 +12,7 @@ Answer answer_in(const std::string& bytes) {
   answer.head = bytes.substr(0, end + 2);
   answer.status = std::stoi(bytes.substr(9, 3));
   std::string_view rest = std::string_view(bytes).substr(end + 4);
-  if (answer.head.find("Transfer-Encoding: chunked") == std::string::npos) {
+  if (!answer.head.contains("Transfer-Encoding: chunked")) {
     answer.body = rest;
     const auto length = answer.head.find("Content-Length: ");
     answer.whole = length == std::string::npos ||

@@ -44,7 +44,7 @@ TEST_F(InterimHeads, come_before_a_stream_of_events) {
   peer->send("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n");
   peer->send("{\"Type\":\"image\",\"Action\":\"pull\",\"Actor\":{\"ID\":\"a\"},\"timeNano\":17}\n");
   std::string told;
-  while (told.find("pull") == std::string::npos) told += client.some();
+  while (!told.contains("pull")) told += client.some();
   EXPECT_THAT(told, StartsWith("HTTP/1.1 200 OK\r\n"));
 }
 

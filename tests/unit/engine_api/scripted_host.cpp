@@ -182,7 +182,7 @@ void ScriptedHost::break_streams() {
 }
 
 asio::awaitable<void> ScriptedHost::tell_events(http_api::Exchange& exchange) {
-  const bool has_until = exchange.target().find("until=") != std::string_view::npos;
+  const bool has_until = exchange.target().contains("until=");
   const bool past_only = history_only || (has_until && !ignores_until);
   const auto told = std::make_shared<Told>(executor_);
   told->lines = history;

@@ -35,7 +35,7 @@ class HerdApiOnLoopback : public http_api::Loopback {
     };
   }
 
-  void start() {
+  void start() {  // NOLINT(bugprone-derived-method-shadowing-base-method): it extends that one.
     engine_api::ApiSettings settings_of_api;
     settings_of_api.daemon = dockerd_address;
     engine.emplace(

@@ -7,7 +7,7 @@ namespace dockherd::herd_api {
 using HerdServiceTest = HerdApiOnLoopback;
 
 bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 TEST_F(HerdServiceTest, an_agent_whose_daemon_is_down_lives_and_is_not_ready) {

@@ -105,10 +105,10 @@ TEST_F(Metrics, a_container_that_is_not_told_in_time_is_left_out_and_counted) {
   const std::string gone = run_container("gone");
   daemon.intercept = [&](const docker_client::DockerRequest& request)
       -> std::optional<Result<docker_client::DockerResponse>> {
-    if (request.target.find(slow) != std::string::npos) {
+    if (request.target.contains(slow)) {
       return Error(errc::timeout, "the Docker daemon did not answer in time");
     }
-    if (request.target.find(gone) != std::string::npos) {
+    if (request.target.contains(gone)) {
       return docker_client::DockerResponse(404, "{}");
     }
     return std::nullopt;

@@ -28,8 +28,10 @@ TEST(Connection, tells_everyone_who_reads_that_the_other_side_has_ended) {
       if (end == Connection::ReadEnd::ended) ++told;
     }
   };
-  const auto done = asio::co_spawn(context, read_thrice(), asio::use_future);
+  auto done = asio::co_spawn(context, read_thrice(), asio::use_future);
   context.run_for(std::chrono::seconds(20));
+  ASSERT_EQ(done.wait_for(std::chrono::seconds(0)), std::future_status::ready);
+  done.get();
   EXPECT_EQ(told, 3);
 }
 

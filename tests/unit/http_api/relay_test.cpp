@@ -127,7 +127,7 @@ TEST_F(Relay, chunks_pass_when_they_come) {
   next->receive_until("\r\n\r\n");
   next->send("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nConnection: close\r\n\r\nend");
   std::string all;
-  while (all.find("end") == std::string::npos) all += client.response();
+  while (!all.contains("end")) all += client.response();
   EXPECT_THAT(all, StartsWith("3\r\nabc\r\n0\r\n\r\nHTTP/1.1 200 OK"));
 }
 

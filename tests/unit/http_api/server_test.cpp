@@ -48,7 +48,8 @@ asio::awaitable<ActionReply> wait_on_channel() {
 asio::awaitable<ActionReply> canceled_as_a_value(Clock& clock) {
   try {
     co_await clock.sleep_until(clock.now() + std::chrono::hours(1));
-  } catch (const boost::system::system_error&) {  // As the bus turns it into a value.
+  } catch (const boost::system::system_error&) {  // NOLINT(bugprone-empty-catch)
+    // As the bus turns it into a value.
   }
   co_return error_reply(Error(errc::canceled, "this node is stopping"));
 }

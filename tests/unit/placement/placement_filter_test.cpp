@@ -54,6 +54,7 @@ CreateRules with_env(std::vector<std::string> env) {
 
 std::vector<std::string> names(const FilterOutcome& outcome, const std::vector<HostFacts>& hosts) {
   std::vector<std::string> names;
+  names.reserve(outcome.fitting.size());
   for (const std::size_t index : outcome.fitting) names.push_back(hosts[index].name);
   return names;
 }
@@ -370,6 +371,7 @@ TEST(PlacementFilter, containers_go_where_those_of_their_networks_are_if_they_ca
     const FilterOutcome outcome = filter_hosts(rules, hosts);
     EXPECT_EQ(outcome.fitting.size(), 3u);
     std::vector<std::string> found;
+    found.reserve(outcome.preferred.size());
     for (const std::size_t index : outcome.preferred) found.push_back(hosts[index].name);
     return found;
   };

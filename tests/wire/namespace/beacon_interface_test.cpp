@@ -21,7 +21,8 @@ NetworkInterface interface_named(const std::string& name) {
 }
 
 void run(const std::string& command) {
-  ASSERT_EQ(std::system(command.c_str()), 0) << command;  // NOLINT(cert-env33-c): fixed texts.
+  // NOLINTNEXTLINE(bugprone-command-processor): the command is fixed.
+  ASSERT_EQ(std::system(command.c_str()), 0) << command;
 }
 
 /// One interface of each of two subnets, in this program's own network namespace.

@@ -166,7 +166,7 @@ Samples written_today() {
     book.add_message(frames);
     // A sum that does not fit is what makes an agent ask for everything again.
     constexpr std::string_view sum = R"("topic":"sum")";
-    if (spoilt || frames.size() < 2 || frames[1].find(sum) == std::string::npos) return;
+    if (spoilt || frames.size() < 2 || !frames[1].contains(sum)) return;
     spoilt = true;
     frames[1] = bus::encode_notice("sum", R"("0000000000000000")");
   };

@@ -32,6 +32,7 @@ std::vector<NodeAnswer> lists(const std::string& of_first, const std::string& of
 
 std::vector<std::string> names_of(const FoundContainers& found) {
   std::vector<std::string> names;
+  names.reserve(found.containers.size());
   for (const SelectedContainer& each : found.containers) names.push_back(each.name);
   return names;
 }
@@ -235,8 +236,8 @@ TEST_F(ActingOnMany, slow_daemons_are_waited_for_few_at_a_time) {
   std::size_t most_at_once = 0;
   for (int number = 1; number <= herd.size(); ++number) {
     slow_down(number, [&, number](const DockerRequest& request) -> Duration {
-      const bool lists = request.target.find("/containers/json") != std::string::npos;
-      const bool selects = request.target.find("app") != std::string::npos;
+      const bool lists = request.target.contains("/containers/json");
+      const bool selects = request.target.contains("app");
       if (is_removal(request)) {
         most_at_once = std::max(most_at_once, herd.docker(number).calls_in_flight());
       }
@@ -267,7 +268,7 @@ TEST_F(ActingOnMany, what_an_agent_could_not_answer_any_more_is_found_out) {
 
 TEST_F(ActingOnMany, a_daemon_that_hangs_is_not_waited_for_once_for_each) {
   slow_down(2, [](const DockerRequest& request) -> Duration {
-    return request.target.find("app") != std::string::npos ? Duration(1ms) : 1h;
+    return request.target.contains("app") ? Duration(1ms) : 1h;
   });
   const TimePoint begun = herd.time().now();
   const ActionAnswer answer = herd.ask(1, remove_all());

@@ -23,7 +23,7 @@ TEST(NameClaims, wait_for_an_arbiter_that_has_not_heard_of_a_removal) {
     const auto made = daemon.create(name, "busybox", {});
     ASSERT_TRUE(made);
     herd.time().run_for(1s);
-    EXPECT_EQ(herd.ask(1, create).body.dump().find("Conflict") != std::string::npos, true) << name;
+    EXPECT_EQ(herd.ask(1, create).body.dump().contains("Conflict"), true) << name;
 
     herd.network().cut(2, 3);
     daemon.remove(*made, {});

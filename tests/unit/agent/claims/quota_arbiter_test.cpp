@@ -165,7 +165,7 @@ TEST(QuotaArbiter, one_in_doubt_counts_until_it_would_have_shown) {
   for (const int number : {1, 2, 3}) {
     herd.plan(number,
               [hangs](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-                const bool creates = request.target.find("/containers/create") != std::string::npos;
+                const bool creates = request.target.contains("/containers/create");
                 if (!*hangs || !creates) return std::nullopt;
                 return Error(errc::daemon_lost, "broken before the answer");
               });
@@ -184,7 +184,7 @@ TEST(QuotaArbiter, as_long_as_a_node_does_not_say_what_it_has_nothing_is_made) {
   // One of hers whose share of the quota its agent cannot learn.
   std::string unknown = "none yet";
   herd.plan(3, [&](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-    if (request.target.find("/containers/" + unknown) == std::string::npos) return std::nullopt;
+    if (!request.target.contains("/containers/" + unknown)) return std::nullopt;
     return refusal(500, "this one hangs");
   });
   unknown = herd.run(3, "hers", json{{"Labels", {{std::string(trust::owner_label), "ann"}}}});

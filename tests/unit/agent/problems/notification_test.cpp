@@ -47,7 +47,7 @@ TEST(Channel, has_its_type_by_its_url_and_errors_do_not_quote_that) {
     json fields = json::parse(more);
     fields.update({{"name", "ops"}, {"url", url}});
     const auto read = read_channel(fields);
-    EXPECT_TRUE(read || read.error().message.find("SECRET") == std::string::npos) << url;
+    EXPECT_TRUE(read || !read.error().message.contains("SECRET")) << url;
     return read ? json(read->channel.type).get<std::string>() : "bad " + read.error().field;
   };
   EXPECT_EQ(outcome("https://hooks.slack.com/services/SECRET"), "slack");

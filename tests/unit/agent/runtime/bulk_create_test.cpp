@@ -104,7 +104,7 @@ TEST(BulkCreate, what_can_be_started_nowhere_is_failed_and_nothing_is_left) {
 TEST(BulkCreate, what_can_neither_be_started_nor_removed_is_unknown) {
   SmallHerd herd(2);
   herd.plan(2, [](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-    const bool starts = request.target.find("/start") != std::string::npos;
+    const bool starts = request.target.contains("/start");
     if (!starts && request.method != "DELETE") return std::nullopt;
     return Result<DockerResponse>(refusal(500, "planted"));
   });
@@ -137,7 +137,7 @@ TEST(BulkCreate, what_was_never_begun_proves_by_its_code_that_nothing_was_made) 
 TEST(BulkCreate, an_item_that_broke_inside_a_node_is_an_envelope_all_the_same) {
   SmallHerd herd(2);
   herd.plan(2, [](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-    if (request.target.find("/containers/create") == std::string::npos) return std::nullopt;
+    if (!request.target.contains("/containers/create")) return std::nullopt;
     throw std::runtime_error("planted");
   });
   const ActionAnswer answer = herd.ask(1, several(2));

@@ -163,7 +163,7 @@ TEST(ImagePull, what_failed_with_other_credentials_is_tried_again) {
   SmallHerd herd(1);
   herd.host(1).daemon().add_to_registry("alpine");
   herd.plan(1, [](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-    const bool pull = request.target.find("/images/create") != std::string::npos;
+    const bool pull = request.target.contains("/images/create");
     const docker_client::Headers good{{"X-Registry-Auth", "good"}};
     if (!pull || request.headers == good) return std::nullopt;
     return Result<DockerResponse>(refusal(401, "unauthorized"));

@@ -40,7 +40,7 @@ class ToldHerd : public ReschedulingHerd {
 
  private:
   void note(int to, const std::string& text) {
-    if (text.find(R"("topic":"specification)") == std::string::npos) return;
+    if (!text.contains(R"("topic":"specification)")) return;
     const json notice = json::parse(text);
     if (notice["topic"] == topic_specification_gone) {
       told_[to].erase(notice["body"].get<std::string>());
@@ -140,7 +140,7 @@ TEST(SpecificationBackups, one_that_cannot_be_inspected_keeps_no_other_from_it_a
   ToldHerd herd(2);
   std::string broken = "none yet";
   herd.plan(1, [&](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-    const bool inspects = request.target.find("/containers/" + broken) != std::string::npos;
+    const bool inspects = request.target.contains("/containers/" + broken);
     if (!inspects) return std::nullopt;
     return refusal(500, "this one hangs");
   });

@@ -107,8 +107,8 @@ TEST(SupersededWatcher, a_daemon_that_fails_is_asked_again) {
     const std::string old = lose_web_of_host_2(herd);
     int failures = 2;
     herd.plan(2, [&](const DockerRequest& request) -> std::optional<Result<DockerResponse>> {
-      if (request.target.find(old) == std::string::npos) return std::nullopt;
-      if (request.target.find(call) == std::string::npos || failures == 0) return std::nullopt;
+      if (!request.target.contains(old)) return std::nullopt;
+      if (!request.target.contains(call) || failures == 0) return std::nullopt;
       --failures;
       return refusal(500, "try later");
     });
