@@ -15,7 +15,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND DOCKHERD_FUZZ)
   execute_process(COMMAND c++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc
                   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   cmake_path(GET libgcc PARENT_PATH gcc_folder)
-  string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${gcc_folder}")
+  string(APPEND CMAKE_CXX_FLAGS " \"--gcc-install-dir=${gcc_folder}\"")
 endif()
 
 # With this option, g++ collects garbage only above 3 GB, which saves time. The objects are the same.
@@ -37,8 +37,10 @@ endif()
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Without the sloppiness ccache does not trust files that a fresh clone has just written.
+  # It identifies the compiler by version, because the command may be a script that is written anew on each machine.
   set(CMAKE_CXX_COMPILER_LAUNCHER
       ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=time_macros,include_file_mtime,include_file_ctime
+      CCACHE_COMPILERCHECK=string:${CMAKE_CXX_COMPILER_ID}-${CMAKE_CXX_COMPILER_VERSION}-${CMAKE_SYSTEM_PROCESSOR}
       CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_IGNOREOPTIONS=${larger_heap} ${CCACHE_PROGRAM})
 endif()
 

@@ -48,8 +48,8 @@ constexpr std::string_view not_found_page =
 constexpr std::string_view no_page =
     "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>dockherd</title>"
     "<h1>This agent was built without its web UI</h1>"
-    "<p>The agent itself works. To have the web UI, install Node.js where the agent is built, "
-    "run <code>./scripts/build</code> again, and start the agent that it makes; or open "
+    "<p>The agent itself works. To have the web UI, install Node.js 26 where the agent is "
+    "built, run <code>./scripts/build</code> again, and start the agent that it makes; or open "
     "<code>/ui/</code> of another host that has it.</p>"
     "<p>Everything that the web UI does can be done without it: by the commands "
     "<code>dockherd</code> "

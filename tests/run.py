@@ -140,6 +140,7 @@ def planted_mistakes() -> Rows:
 
 def tests_of_release(commit: str) -> Rows:
     yield from agent_in("bench")
+    steps.install("released")
     yield from released_tests.run(commit, releases.sources(commit), OPTIMIZED)
 
 

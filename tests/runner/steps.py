@@ -73,6 +73,8 @@ def _pytest(name: str, options: Command, limit: float, environment: Environment,
     failures = report.with_suffix(".failures")
     failures.unlink(missing_ok=True)
     variables = [f"PYTHONPATH={pathlib.Path(__file__).resolve().with_name('plugins')}", f"DOCKHERD_TEST_FAILURES={failures}"]
+    if sudo:  # It replaces PATH, which has the build tools. Root also needs the sbin folders.
+        variables.append(f"PATH={environment.get('PATH', os.environ['PATH'])}:/usr/sbin:/sbin")
     code, seconds = run(name, [*sudo, "env", "-C", checkout, *variables, "/usr/bin/python3", "-m", "pytest", "-q", "-p", "early_failures",
                                "-p", "no:cacheprovider", f"--junitxml={report}", "--durations=30", *options],
                         limit, environment)

@@ -56,7 +56,7 @@ def _succeed(*command: object) -> str:
 @functools.cache
 def units() -> list[Unit]:
     """The units of the build (cmake/units.cmake), with each source in the first one that has it."""
-    _succeed("cmake", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_FUZZ=ON", "-DDOCKHERD_BENCH=ON")
+    _succeed("cmake", "--fresh", "--preset", "dev", "-B", BUILD, "-DDOCKHERD_FUZZ=ON", "-DDOCKHERD_BENCH=ON")
     found: list[Unit] = []
     known: set[str] = set()
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):

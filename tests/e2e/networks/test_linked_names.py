@@ -67,7 +67,7 @@ def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHe
     address = linked.run(linked.hosts[0], "db")
     host = linked.hosts[1]
     linked.run(host, "client", *machines_programs(host), f"-v={host.daemon.path_of(tmp_path)}/musl:/musl:ro",
-               f"-v={host.daemon.path_of(node)}:/node:ro")
+               f"-v={host.daemon.path_of(node.parents[1])}:/node:ro")  # With its libraries, if it has its own.
     until(lambda: linked.docker("exec", "client", "/usr/bin/getent", "hosts", "db", check=False).code == 0, 30)
 
     def says(*command: str) -> str:
@@ -80,7 +80,7 @@ def test_programs_of_all_kinds_find_a_container_of_another_host(linked: LinkedHe
         assert says("/musl", name) == address, "Alpine's C library"
         assert says("/usr/bin/python3", "-c", f"import socket; print(socket.getaddrinfo('{name}', 80)[0][4][0])") == address
         for call in ("lookup",) if has_fallback else ("lookup", "resolve4"):
-            assert says("/node", "-e", f"dns.{call}('{name}', (_, found) => console.log(String(found)))") == address
+            assert says("/node/bin/node", "-e", f"dns.{call}('{name}', (_, found) => console.log(String(found)))") == address
     assert says("/usr/bin/getent", "hosts", address).split() == [address, "db.shop"]
 
     for option in ("ndots:0", "ndots:2"):
