@@ -11,6 +11,8 @@ export default defineConfig({
     outDir: "../build/web",
     emptyOutDir: true,
     target: "es2022",
+    // The first browsers with light-dark(). Its substitute for older ones gives the dark log pane the light theme's colors.
+    cssTarget: ["chrome123", "firefox120", "safari17.5"],
     modulePreload: { polyfill: false },
     // Nothing is inlined as data: URLs; the page's Content-Security-Policy need not allow them.
     assetsInlineLimit: 0,
