@@ -17,7 +17,9 @@ class ThisMachine:
 
     def libraries(self, programs: Iterable[pathlib.Path]) -> list[str]:
         """The absolute paths of the shared libraries that these need, and of the dynamic loader."""
-        return sorted(set(re.findall(r"(/\S+) \(0x", output_of("ldd", *programs))))
+        # Debian's libraries first: this machine may prefer those of a newer GCC, in a folder that the image does not search.
+        triplet = output_of("dpkg-architecture", "-q", "DEB_BUILD_MULTIARCH").strip()
+        return sorted(set(re.findall(r"(/\S+) \(0x", output_of("env", f"LD_LIBRARY_PATH=/lib/{triplet}", "ldd", *programs))))
 
     def licences(self, files: Iterable[str]) -> list[str]:
         """The copyright files of the packages that these come from."""
