@@ -1,12 +1,9 @@
 # Compiler, linker and cache settings that hold for every target.
 
-# Cross compilers come out later than native ones, so one for arm64 may be a release behind.
-set(oldest_gcc 16)
-if(CMAKE_CROSSCOMPILING)
-  set(oldest_gcc 15)
-endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS oldest_gcc)
-  message(FATAL_ERROR "dockherd needs GCC ${oldest_gcc} or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+# Earlier versions compile coroutines wrongly without an error. GCC 15 and 16.1 do not destroy the object
+# behind a structured binding (GCC bug 124584).
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16.2)
+  message(FATAL_ERROR "dockherd needs GCC 16.2 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
                       "Remove ${CMAKE_BINARY_DIR}, and see CONTRIBUTING.md for how to get a newer compiler.")
 endif()
 
@@ -74,7 +71,7 @@ if(DOCKHERD_SANITIZE)
                   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   file(REAL_PATH ${libasan} libasan)
   cmake_path(GET libasan PARENT_PATH CMAKE_BUILD_RPATH)
-elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND LINUX)
+elseif(LINUX)
   # Servers have an older libstdc++ than the compiler, so the programs contain their own. Its symbols are
   # hidden, because libzmq must keep using the system's.
   add_link_options(-static-libstdc++ LINKER:--exclude-libs,ALL)
