@@ -8,7 +8,7 @@ namespace dockherd::bus {
 
 namespace {
 
-constexpr std::string_view scheme = "tcp://";
+constexpr std::string_view tcp_prefix = "tcp://";
 
 /// Takes a decimal number and the separator after it off the front; -1 when there is none such.
 int take_number(std::string_view& text, char separator, int high) {
@@ -23,8 +23,8 @@ int take_number(std::string_view& text, char separator, int high) {
 }  // namespace
 
 bool is_usable_endpoint(std::string_view endpoint) {
-  if (!endpoint.starts_with(scheme)) return false;
-  std::string_view rest = endpoint.substr(scheme.size());
+  if (!endpoint.starts_with(tcp_prefix)) return false;
+  std::string_view rest = endpoint.substr(tcp_prefix.size());
   const int first = take_number(rest, '.', 255);
   const int second = take_number(rest, '.', 255);
   const int third = take_number(rest, '.', 255);
@@ -39,11 +39,11 @@ bool is_usable_endpoint(std::string_view endpoint) {
 
 std::string with_address(std::string_view endpoint, std::string_view address) {
   const auto colon = endpoint.rfind(':');
-  if (!endpoint.starts_with(scheme) || colon < scheme.size()) return {};
-  const std::string_view name = endpoint.substr(scheme.size(), colon - scheme.size());
+  if (!endpoint.starts_with(tcp_prefix) || colon < tcp_prefix.size()) return {};
+  const std::string_view name = endpoint.substr(tcp_prefix.size(), colon - tcp_prefix.size());
   const bool has_letter =
       std::ranges::any_of(name, [](unsigned char c) { return std::isalpha(c) != 0; });
-  std::string made = std::string(scheme).append(address).append(endpoint.substr(colon));
+  std::string made = std::string(tcp_prefix).append(address).append(endpoint.substr(colon));
   return has_letter && is_usable_endpoint(made) ? made : std::string();
 }
 

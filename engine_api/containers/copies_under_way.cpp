@@ -9,7 +9,7 @@ namespace dockherd::engine_api {
 namespace {
 
 /// By then the container is listed, or it was not created.
-constexpr std::chrono::seconds listed_by{10};
+constexpr std::chrono::seconds listing_timeout{10};
 
 bool has_label(const placement::ContainerFacts& container, std::string_view label,
                const std::string& value) {
@@ -27,7 +27,7 @@ void CopiesUnderWay::note(const placement::CreateRules& rules, const std::string
 
 void CopiesUnderWay::add_to(std::vector<placement::HostFacts>& hosts,
                             const placement::CreateRules& rules, TimePoint now) {
-  std::erase_if(copies_, [now](const Copy& copy) { return now - copy.since > listed_by; });
+  std::erase_if(copies_, [now](const Copy& copy) { return now - copy.since > listing_timeout; });
   for (const Copy& copy : copies_) {
     const bool is_same = copy.project == rules.project && copy.service == rules.service;
     if (!is_same || copy.number == rules.copy) continue;

@@ -35,11 +35,11 @@ ServerWatch::Clock::time_point ServerWatch::lease_end() {
 }
 
 void ServerWatch::follow(int socket) {
-  const Patience for_ever = [] { return true; };
-  for (Notice notice{}; receive_all(socket, &notice, sizeof notice, for_ever);) {
+  const Patience keeps_waiting = [] { return true; };
+  for (Notice notice{}; receive_all(socket, &notice, sizeof notice, keeps_waiting);) {
     if (notice.path_bytes < 0 || notice.path_bytes > 2 * most_path_bytes) return;
     std::string path(static_cast<std::size_t>(notice.path_bytes), ' ');
-    if (!receive_all(socket, path.data(), path.size(), for_ever)) return;
+    if (!receive_all(socket, path.data(), path.size(), keeps_waiting)) return;
     if (notice.kind != Notice::Kind::lease) drop_(notice.kind, path);
     const std::scoped_lock lock(mutex_);
     if (notice.kind != Notice::Kind::lease) {

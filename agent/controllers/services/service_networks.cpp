@@ -150,7 +150,7 @@ asio::awaitable<Result<void>> recreate_removed_networks(const Daemons& daemons,
 
 ServiceNetworks::ServiceNetworks(Herd& herd, Store& store, const Daemons& daemons,
                                  ServiceBook& book, SwarmHosts& hosts, ControlLoop& loop)
-    : herd_(herd), store_(store), daemons_(daemons), book_(book), hosts_(hosts), loop_(loop) {
+    : store_(store), daemons_(daemons), book_(book), hosts_(hosts), loop_(loop) {
   const auto check_soon = [this](const auto&...) { needs_check_ = true; };
   herd.events.networks_changed.connect(check_soon);
   herd.events.daemon_returned.connect(check_soon);

@@ -33,7 +33,6 @@ class ServiceNetworks {
   asio::awaitable<Result<void>> restore_missing();
   asio::awaitable<Result<void>> add_definitions(std::shared_ptr<const Service> service);
 
-  Herd& herd_;
   Store& store_;
   const Daemons& daemons_;
   ServiceBook& book_;
