@@ -45,6 +45,7 @@ SelectedContainer read_entry(std::string_view entry, const NodeAnswer& answer) {
 /// "label app=web, state running".
 std::string words_for(const ContainerSelection& selection) {
   std::vector<std::string> words;
+  words.reserve(selection.labels.size());
   for (const std::string& label : selection.labels) words.push_back("label " + label);
   for (const auto& [what, value] :
        {std::pair("template ", selection.template_name), std::pair("host ", selection.hostname),

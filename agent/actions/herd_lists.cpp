@@ -75,6 +75,7 @@ std::string collision_members(const SharedNames& names) {
   std::vector<std::string> collisions;
   for (const SharedName& shared : names.shown) {
     std::vector<std::string> containers;
+    containers.reserve(shared.containers.size());
     for (const auto& [hostname, id] : shared.containers) {
       containers.push_back("{\"dockerInstance\":" + quote_json(hostname) +
                            ",\"id\":" + quote_json(id) + "}");

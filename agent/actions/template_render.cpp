@@ -149,6 +149,7 @@ Result<json> render_template(json body, const TemplateOverrides& overrides,
   if (overrides.image) member_of(body, "Image") = *overrides.image;
   if (overrides.cmd) member_of(body, "Cmd") = *overrides.cmd;
   std::vector<std::string> env;
+  env.reserve(overrides.env.size());
   for (const std::string& entry : overrides.env) env.push_back(expand(entry, variables));
   if (auto merged = merge_env(body, env); !merged) return merged.error();
   if (!overrides.labels.empty()) {

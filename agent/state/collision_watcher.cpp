@@ -52,6 +52,7 @@ void CollisionWatcher::log(const std::vector<CollisionChange>& changes) const {
 
 std::string CollisionWatcher::containers_text(const Resolution& containers) const {
   std::vector<std::string> texts;
+  texts.reserve(containers.candidates.size());
   for (const ContainerLocation& location : containers.candidates) {
     texts.push_back(loggable(herd_.hostname_of(location.node)) + "/" + location.id.substr(0, 12));
   }

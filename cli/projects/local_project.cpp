@@ -144,6 +144,7 @@ Result<void> read_local_facts(const compose::ProjectFiles& files, json& model,
                               compose::ProjectFacts& facts) {
   facts.directory = files.directory;
   std::vector<std::string> names;
+  names.reserve(files.files.size());
   for (const Path& file : files.files) names.push_back(file.filename());
   facts.file_names = join(names, ",");
   for (const std::string& source : compose::local_sources_in(model)) {

@@ -250,6 +250,7 @@ asio::awaitable<void> ImageCalls::answer_where(ApiRequest& request,
                                                const std::vector<std::string>& names,
                                                const std::vector<Holders>& holders) {
   std::vector<std::string> places;
+  places.reserve(names.size());
   for (std::size_t i = 0; i < names.size(); ++i) {
     places.push_back(names[i] + " is on " + join(names_of(holders[i].nodes)));
   }

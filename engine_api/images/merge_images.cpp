@@ -131,6 +131,7 @@ void ImageMerge::put(Image image, const std::string& hostname) {
 
 std::string ImageMerge::text() const {
   std::vector<const Image*> order;
+  order.reserve(images_.size());
   for (const Image& image : images_) order.push_back(&image);
   std::ranges::stable_sort(
       order, [](const Image* left, const Image* right) { return left->created > right->created; });

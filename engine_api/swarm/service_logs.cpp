@@ -156,6 +156,7 @@ asio::awaitable<bool> send_kept_log(MergedLog& log, http_api::Exchange& exchange
 /// Swarm mode ends a log in the same way, and the docker command then fails.
 std::string incomplete_log_frame(const MergedLog& log) {
   std::vector<std::string> reasons;
+  reasons.reserve(log.failures.size());
   for (const auto& [host, why] : log.failures)
     reasons.push_back(std::string(host).append(": ").append(why));
   return output_frame(docker_client::Output::daemon,

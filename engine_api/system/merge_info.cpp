@@ -112,6 +112,7 @@ void mix_system(ObjectText& all, const Infos& infos) {
 
 void name_warnings(ObjectText& all, const Infos& infos, const HerdView& herd) {
   std::vector<std::string> warnings;
+  warnings.reserve(herd.warnings.size());
   for (const std::string& warning : herd.warnings) warnings.push_back(quote_json(warning));
   for (const auto& [node, info] : infos) {
     for (std::string& warning : named_warnings(node->node.name, info.find("Warnings"))) {

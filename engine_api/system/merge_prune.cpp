@@ -125,6 +125,7 @@ class DiskUsage {
       if (std::string_view(value) != "[]") usage.set(key, std::move(value));
     };
     std::vector<ListOfHost> lists;
+    lists.reserve(containers_.size());
     for (const auto& [hostname, list] : containers_) lists.push_back({hostname, list});
     std::string containers = merge_lists(lists, std::nullopt).body;
     containers.pop_back();  // The line end.

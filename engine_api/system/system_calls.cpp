@@ -48,6 +48,7 @@ std::vector<std::string> collision_warnings(const HerdPort& herd, bool with_name
       with_names ? herd.name_collisions(most_warnings) : std::vector<NameCollision>();
   for (const NameCollision& collision : collisions) {
     std::vector<std::string> containers;
+    containers.reserve(collision.containers.size());
     for (const NameCollision::Container& each : collision.containers) {
       containers.push_back(each.node.name + "/" + collision.name);
     }
