@@ -76,9 +76,13 @@ elseif(LINUX)
   # hidden, because libzmq must keep using the system's.
   add_link_options(-static-libstdc++ LINKER:--exclude-libs,ALL)
 endif()
-find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
-  target_link_options(dockherd_flags INTERFACE -fuse-ld=mold)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+  # mold is faster than the default linker, but Debian 13's cannot read the linker scripts of GCC 16.
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold MOLD_WORKS)
+  if(MOLD_WORKS)
+    target_link_options(dockherd_flags INTERFACE -fuse-ld=mold)
+  endif()
 endif()
 
 find_package(Threads REQUIRED)
