@@ -72,6 +72,14 @@ function(dockherd_static_program folder program)
   target_include_directories(${program} PRIVATE ${CMAKE_SOURCE_DIR})
   target_compile_options(${program} PRIVATE -O2 -D_FILE_OFFSET_BITS=64 -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
   target_link_libraries(${program} PRIVATE ${ARGN} -static -s -Wl,--gc-sections)
+  # A libstdc++ that was built for a glibc before 2.34 has only weak references to these functions. The linker
+  # would leave them out, and starting a thread would fail.
+  foreach(function __pthread_key_create sched_yield pthread_create pthread_detach pthread_join pthread_once
+          pthread_key_create pthread_key_delete pthread_getspecific pthread_setspecific
+          pthread_cond_broadcast pthread_cond_destroy pthread_cond_signal pthread_cond_wait
+          pthread_mutex_lock pthread_mutex_unlock pthread_rwlock_rdlock pthread_rwlock_unlock pthread_rwlock_wrlock)
+    target_link_options(${program} PRIVATE LINKER:--undefined=${function})
+  endforeach()
   set(bytes ${CMAKE_CURRENT_BINARY_DIR}/${folder}_program.c)
   configure_file(${CMAKE_SOURCE_DIR}/cmake/program.c.in ${bytes})
   add_library(dockherd_${folder}_program STATIC ${bytes})

@@ -1,14 +1,16 @@
 """A release for arm64 is cross-built. Its programs run under qemu-user, in a herd with an agent of this machine's architecture."""
 
 import json
+import os
 import pathlib
+import subprocess
 import tarfile
 
 import pytest
 
 from docker_cli import Cli, on
 from herdlab import Lab, processes
-from herdlab.agent import ROOT
+from herdlab.agent import ROOT, find_binaries
 from herdlab.cache import CACHE
 from herdlab.debian import output_of
 from herdlab.lab import herd_is_whole
@@ -47,6 +49,33 @@ def under_qemu(program: pathlib.Path, wrapper: pathlib.Path) -> pathlib.Path:
 def test_the_programs_are_for_arm64(installed: pathlib.Path) -> None:
     for program in ("usr/bin/dockherd", "usr/libexec/dockherd/dockherd-net"):
         assert "AArch64" in output_of("readelf", "-h", installed / program)
+
+
+@pytest.fixture(scope="module")
+def carrier(installed: pathlib.Path) -> pathlib.Path:
+    """The static program that the agent contains, and runs in containers."""
+    program = ROOT / "build/arm64/dockherd-carrier"
+    assert program.read_bytes() in (installed / "usr/bin/dockherd").read_bytes()
+    return program
+
+
+def test_the_carrier_starts_and_ends_threads(carrier: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    (tmp_path / "cgroup.controllers").touch()
+    orders = f"fence {tmp_path} no-such-container 60000\n" * 2  # Each starts a thread, and ends the previous one.
+    assert processes.run(["qemu-aarch64", carrier, "obey", "0"], stdin=orders).stderr.split() == ["ok", "0"] * 2
+
+
+@pytest.mark.parametrize("arm64_sends", [True, False])
+def test_a_volume_is_copied_between_architectures(carrier: pathlib.Path, tmp_path: pathlib.Path, arm64_sends: bool) -> None:
+    source, target = tmp_path / "source/data", tmp_path / "target/data"
+    source.mkdir(parents=True)
+    target.mkdir(parents=True)
+    (source / "rows").write_bytes(os.urandom(5 << 20))
+    emulated, native = ["qemu-aarch64", carrier], [find_binaries() / "dockherd-carrier"]
+    sender, receiver = (emulated, native) if arm64_sends else (native, emulated)
+    sent = subprocess.run([*sender, "send", source.parent, "0"], input=b"rl", stdout=subprocess.PIPE, check=True, timeout=60)
+    subprocess.run([*receiver, "receive", target.parent], input=sent.stdout, check=True, timeout=60)
+    assert (target / "rows").read_bytes() == (source / "rows").read_bytes()
 
 
 @pytest.mark.parametrize("name, commands", [
