@@ -467,20 +467,23 @@ TEST(PlacementFilter, rules_that_take_too_long_are_given_up) {
 }
 
 TEST(PlacementFilter, goes_on_in_pieces_and_looks_at_nothing_twice) {
-  std::vector<HostFacts> hosts{host("h1"), host("h2")};
-  for (int i = 0; i < 4'000; ++i) {
-    ContainerFacts container;
-    container.labels["k"] = "value " + std::to_string(i);
-    hosts[static_cast<std::size_t>(i) % 2].containers.push_back(container);
-  }
-  const CreateRules rules = with_env({"affinity:k==~/value 3999$/"});
-  HostFilter filter(rules, hosts);
-  std::optional<FilterOutcome> outcome;
   std::size_t pieces = 0;
-  for (; !outcome; ++pieces) outcome = filter.go_on();
+  // A piece is limited by time, so a faster machine needs more containers to fill one.
+  for (std::size_t count = 4'000; pieces < 2 && count <= 256'000; count *= 2) {
+    std::vector<HostFacts> hosts{host("h1"), host("h2")};
+    for (std::size_t i = 0; i < count; ++i) {
+      ContainerFacts container;
+      container.labels["k"] = "value " + std::to_string(i);
+      hosts[i % 2].containers.push_back(container);
+    }
+    const CreateRules rules = with_env({fmt::format("affinity:k==~/value {}$/", count - 1)});
+    HostFilter filter(rules, hosts);
+    std::optional<FilterOutcome> outcome;
+    for (pieces = 0; !outcome; ++pieces) outcome = filter.go_on();
+    EXPECT_FALSE(outcome->took_too_long);
+    EXPECT_THAT(names(*outcome, hosts), ElementsAre("h2"));
+  }
   EXPECT_GT(pieces, 1u);
-  EXPECT_FALSE(outcome->took_too_long);
-  EXPECT_THAT(names(*outcome, hosts), ElementsAre("h2"));
 }
 
 }  // namespace
