@@ -135,6 +135,11 @@ def running(host: Host) -> list[str]:
     return [name for name in host.docker("ps", "--format", "{{.Names}}").splitlines() if not name.startswith("dockherd-")]
 
 
+def beside_the_daemon(host: Host) -> list[str]:
+    """The beginning of a command that sees and changes the daemon's mounts."""
+    return ["nsenter", "-t", host.run("pidof", "dockerd").stdout.strip(), "-m"]
+
+
 def read_volume(host: Host, volume: str, path: str) -> str:
     return host.docker("run", "--rm", "--network", "none", "-v", f"{volume}:/v:ro", "busybox", "cat", f"/v/{path}")
 

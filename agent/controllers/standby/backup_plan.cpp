@@ -188,13 +188,21 @@ Result<void> check_owner(const VolumeGroup& group, const std::string& user) {
 }
 
 std::string restic_complaint(std::string_view output) {
+  // Its reports of retries would crowd out the final error, which repeats their cause.
+  if (const std::size_t retry = output.rfind(" returned error, retrying after ");
+      retry != output.npos) {
+    const std::string_view rest = output.substr(std::min(output.find('\n', retry), output.size()));
+    if (!trimmed(rest).empty()) output = rest;
+  }
   // With --json, restic 0.18 puts it into an object.
   std::string text;
   for (const std::string_view line : split_at(output, "\n")) {
     const json object = json_or_null(line);
     text += (object.contains("message") ? find_text(object, "message") : std::string(line)) + "\n";
   }
-  if (const std::size_t fatal = text.rfind("Fatal: "); fatal != text.npos && fatal < 200)
+  // A check lists its findings before that line.
+  if (const std::size_t fatal = text.rfind("Fatal: ");
+      fatal < 200 && !text.contains("repository contains errors"))
     text.erase(0, fatal);
   std::vector<std::string> lines;
   for (const std::string_view line : split_at(text, "\n")) lines.emplace_back(trimmed(line));

@@ -170,12 +170,13 @@ asio::awaitable<Result<json>> Backups::save_copy(GroupVersion group, std::string
   if (!is_scheduled) co_return saved;
   co_await restic->tool().tell("copy-open " + copy_mount);  // Lets the rounds be applied again.
   const std::string forget = forget_command(*group, herd_.settings.herd);
-  if (!forget.empty()) {
+  // In a damaged repository, the old snapshots may be the only ones that can be restored.
+  if (const auto sound = co_await upkeep.maintain(!forget.empty()); !sound) {
+    saved["warning"] = sound.error().message;
+  } else if (!forget.empty()) {
     if (const auto forgotten = co_await restic->run(forget); !forgotten)
       saved["warning"] = "old snapshots are not removed: " + forgotten.error().message;
   }
-  if (const auto sound = co_await upkeep.maintain(!forget.empty()); !sound)
-    saved["warning"] = sound.error().message;
   co_return saved;
 }
 

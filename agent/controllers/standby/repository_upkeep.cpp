@@ -8,6 +8,8 @@ namespace {
 
 /// Less than a day, so that daily backups do not skip every other time.
 constexpr std::chrono::hours upkeep_interval{20};
+/// Longer than a check waits for restic's lock. While it has the lock, no other backup can end.
+constexpr std::chrono::hours unfinished_upkeep_interval{1};
 constexpr std::chrono::minutes upkeep_retry_interval{10}, max_init_time{5};
 constexpr std::chrono::seconds init_lock_poll_interval{1};
 /// One for all repositories, as two addresses may lead to the same one.
@@ -16,8 +18,9 @@ constexpr const char* init_lock_key = "repository/init";
 }  // namespace
 
 bool RepositoryStatus::is_due(std::int64_t now) const {
-  return std::chrono::abs(std::chrono::seconds(now - maintained)) >=
-         (error.empty() ? upkeep_interval : upkeep_retry_interval);
+  const auto age = std::chrono::abs(std::chrono::seconds(now - maintained));
+  if (!claim.empty()) return age >= unfinished_upkeep_interval;
+  return age >= (error.empty() ? upkeep_interval : upkeep_retry_interval);
 }
 
 asio::awaitable<Result<void>> RepositoryUpkeep::read_id() {
@@ -72,8 +75,18 @@ asio::awaitable<Result<void>> RepositoryUpkeep::create_if_missing() {
   co_return done;
 }
 
-asio::awaitable<Result<void>> RepositoryUpkeep::run_daily(std::string command) {
-  const std::string key = "repository/" + id_ + "-" + command, claim = hex_of(herd_.random());
+asio::awaitable<Result<void>> RepositoryUpkeep::run(std::string command) {
+  const auto output = co_await restic_.run("restic " + command + " --quiet");
+  if (output) co_return Result<void>();
+  co_return Error(errc::docker_refused,
+                  "the repository's " + command + " failed: " + output.error().message);
+}
+
+/// A prune could make a damaged repository worse. So a host prunes only after its own check has
+/// passed: another host's check may still be running, or may have been interrupted.
+asio::awaitable<Result<void>> RepositoryUpkeep::maintain(bool prunes) {
+  const std::string key = "repository/" + id_ + (prunes ? "-prune" : "-check");
+  const std::string claim = hex_of(herd_.random());
   const std::int64_t now = wall_seconds(herd_);
   RepositoryStatus status;
   const RecordEdit take_turn = [&](json& body) {
@@ -85,8 +98,9 @@ asio::awaitable<Result<void>> RepositoryUpkeep::run_daily(std::string command) {
   };
   if (auto done = co_await store_.change(key, take_turn); !done) co_return done;
   if (status.claim == claim) {
-    const auto output = co_await restic_.run("restic " + command + " --quiet");
-    status.error = output ? "" : output.error().message;
+    Result<void> done = co_await run("check");
+    if (done && prunes) done = co_await run("prune");
+    status = {now, "", done ? "" : done.error().message};
     const RecordEdit report = [&status](json& body) {
       body = status;
       return Result<void>();
@@ -94,14 +108,7 @@ asio::awaitable<Result<void>> RepositoryUpkeep::run_daily(std::string command) {
     co_await store_.change(key, report);
   }
   if (status.error.empty()) co_return Result<void>();
-  co_return Error(errc::docker_refused, "the repository's " + command + " failed: " + status.error);
-}
-
-/// A damaged repository is not pruned, which could make it worse.
-asio::awaitable<Result<void>> RepositoryUpkeep::maintain(bool prunes) {
-  Result<void> done = co_await run_daily("check");
-  if (done && prunes) done = co_await run_daily("prune");
-  co_return done;
+  co_return Error(errc::docker_refused, status.error);
 }
 
 }  // namespace dockherd::agent

@@ -6,10 +6,10 @@
 
 namespace dockherd::agent {
 
-/// The record of the checks, or of the prunes, of one repository.
+/// The record of one repository's checks, or of its checks that are followed by a prune.
 struct RepositoryStatus {
   std::int64_t maintained = 0;  ///< When a host last began one, in seconds since 1970.
-  std::string claim;            ///< By this, that host recognizes its own change.
+  std::string claim;            ///< Identifies that attempt. Empty once it has ended.
   std::string error;            ///< What it found.
 
   /// Pure.
@@ -24,15 +24,15 @@ class RepositoryUpkeep {
       : herd_(herd), store_(store), restic_(restic) {}
 
   asio::awaitable<Result<void>> create_if_missing();
-  /// Checks and prunes the repository if no host has done so today. Fails with what the last check
-  /// or prune has found, on whichever host it ran. Call create_if_missing() first.
+  /// Checks the repository, and prunes it if `prunes`, unless a host has done the same today. Fails
+  /// with what was found last, on whichever host. Call create_if_missing() first.
   asio::awaitable<Result<void>> maintain(bool prunes);
 
  private:
   asio::awaitable<Result<void>> read_id();
   asio::awaitable<Result<void>> initialize();
   asio::awaitable<Result<void>> lock(std::string key, json own);
-  asio::awaitable<Result<void>> run_daily(std::string command);
+  asio::awaitable<Result<void>> run(std::string command);
 
   Herd& herd_;
   Store& store_;

@@ -1,15 +1,17 @@
 """Backups by the daemons' own restic: Debian 13's, and Debian 12's with the old Docker."""
 
+import contextlib
 import json
 import pathlib
 import subprocess
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from herdlab import until
 from herdlab.polling import throughout
-from standby_herd import WRITER, Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+from standby_herd import WRITER, Standbys, beside_the_daemon, read_volume, running, standby_hosts, standbys  # noqa: F401
 from working_herd import working_herd
 
 PASSWORD = "se$ame and more"
@@ -36,10 +38,24 @@ def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
     until(lambda: "state" not in herd.volume("db"), 30, what="the backup's record is gone", interval=0.3)
 
 
+@contextlib.contextmanager
+def watched_restic(herd: Standbys, folder: pathlib.Path) -> Iterator[None]:
+    """On each host, restic lists its commands in a file of the repository, and waits for 20 s before a check."""
+    folder.mkdir()
+    (folder / "restic").write_text(
+        '#!/bin/sh\necho "$1" >>"$RESTIC_REPOSITORY/commands"\n[ "$1" != check ] || sleep 20\nexec /usr/bin/restic "$@"\n')
+    (folder / "restic").chmod(0o755)
+    with contextlib.ExitStack() as mounts:
+        for host in herd.hosts.values():
+            host.run(*beside_the_daemon(host), "mount", "--bind", folder, "/usr/local/bin")
+            mounts.callback(host.run, *beside_the_daemon(host), "umount", "--lazy", "/usr/local/bin")
+        yield
+
+
 def break_a_restore_on(herd: Standbys, name: str, volume: str, second: str, *options: str) -> None:
     """The second volume's folder cannot be renamed while it is a mount point."""
     host = herd.hosts[name]
-    inside, folder = ["nsenter", "-t", host.run("pidof", "dockerd").stdout.strip(), "-m"], host.directory / f"data/volumes/{second}/_data"
+    inside, folder = beside_the_daemon(host), host.directory / f"data/volumes/{second}/_data"
     host.run(*inside, "mount", "--bind", folder, folder)
     try:
         assert f"the restore was interrupted at {second}" in herd.dockherd("volume", "restore", "-y", volume, *options, check=False).err
@@ -323,22 +339,34 @@ def test_backups_follow_their_schedule_and_rule_and_a_new_herd_restores_them(sta
 
 
 @pytest.mark.long  # The first test has a new repository.
-def test_three_hosts_share_a_new_repository_and_find_damage_in_another(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+def test_three_hosts_share_a_new_repository_and_do_not_prune_a_damaged_one(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
     new, damaged = tmp_path / "new", tmp_path / "damaged"
-    give_repository(standbys, new)
-    for host in standbys.hosts:
-        standbys.write(f"db-{host}", on=host, **{"dockherd.standby": "0"})
-    for host in standbys.hosts:
-        standbys.dockherd("volume", "label", f"db-{host}", "dockherd.backup=* * * * *", "dockherd.backup.keep=last=1")
-    until(lambda: all(standbys.volume(f"db-{host}")["backup"]["snapshot"] for host in standbys.hosts), 240, interval=1)
-    assert len(list((new / "keys").iterdir())) == 1
-    assert json.loads(restic(new, "cat", "config", "--no-lock"))["version"] == 1
-
     restic(damaged, "init")
     restic(damaged, "backup", __file__)
-    next(damaged.glob("data/*/*")).unlink()
-    give_repository(standbys, damaged)
-    until(lambda: "the repository's check failed" in standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).out, 240, interval=2)
+    # The pack with the file's contents. If the one with the trees is missing, restic retries for 45 s.
+    packs = json.loads(restic(damaged, "cat", "index", restic(damaged, "list", "index").strip()))["packs"]
+    lost = next(pack["id"] for pack in packs if pack["blobs"][0]["type"] == "data")
+    (damaged / "data" / lost[:2] / lost).unlink()
+
+    with watched_restic(standbys, tmp_path / "bin"):
+        give_repository(standbys, new)
+        for host in standbys.hosts:
+            standbys.write(f"db-{host}", on=host, **{"dockherd.standby": "0"})
+        for host in standbys.hosts:
+            standbys.dockherd("volume", "label", f"db-{host}", "dockherd.backup=* * * * *", "dockherd.backup.keep=last=1")
+        until(lambda: all(standbys.volume(f"db-{host}")["backup"]["snapshot"] for host in standbys.hosts), 240, interval=1)
+        assert len(list((new / "keys").iterdir())) == 1
+        assert json.loads(restic(new, "cat", "config", "--no-lock"))["version"] == 1
+        commands = (new / "commands").read_text().split()
+        assert [command for command in commands if command in ("check", "prune")] == ["check", "prune"]
+
+        # All three back up in the same minute, so two of them finish while the third is still checking.
+        give_repository(standbys, damaged)
+        until(lambda: all(lost in " ".join(standbys.volume(f"db-{host}")["problems"]) for host in standbys.hosts), 240, interval=2)
+        commands = (damaged / "commands").read_text().split()
+        assert "prune" not in commands
+        assert commands.count("forget") <= commands.count("backup") - 3, "a host that knew of the damage has removed snapshots"
+    until(lambda: "the repository's check failed" in standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).out, 60, interval=2)
 
 
 @pytest.mark.long  # The first test has backup and restore.

@@ -9,7 +9,7 @@ import pytest
 
 from herdlab import throughout, until
 from herdlab.host import Host
-from standby_herd import Standbys, read_volume, running, standby_hosts, standbys  # noqa: F401
+from standby_herd import Standbys, beside_the_daemon, read_volume, running, standby_hosts, standbys  # noqa: F401
 from working_herd import working_herd
 
 pytestmark = pytest.mark.long
@@ -109,7 +109,7 @@ def test_a_standby_with_a_full_disk_is_told_of_and_made_anew_elsewhere(standbys:
     standbys.write("db")
     full = standbys.hosts[standbys.current("db")[0]]
     other = ({"host2", "host3"} - {full.name}).pop()
-    inside = ["nsenter", "-t", full.run("pidof", "dockerd").stdout.strip(), "-m"]
+    inside = beside_the_daemon(full)
     full.run(*inside, "mount", "-t", "tmpfs", "-o", "size=25m", "small", copy_on(full))
     try:
         with standbys.cordoned(other):

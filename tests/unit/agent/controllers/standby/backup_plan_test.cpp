@@ -66,6 +66,17 @@ TEST(BackupPlan, restic_s_complaint_is_plain_text_in_old_and_new_versions) {
             "Fatal: no config Is it there?");
 }
 
+TEST(BackupPlan, restic_s_retries_are_left_out_unless_it_says_nothing_else) {
+  const std::string retry = "Load(<data/67>) returned error, retrying after 1s: no such file";
+  std::string retries = "ch file\n";  // The helper keeps only the end of a long output.
+  for (int count = 0; count < 20; ++count) retries += retry + "\n";
+  EXPECT_EQ(restic_complaint(retries + "error for tree 87:\n  no such file\n" +
+                             "Fatal: repository contains errors\n"),
+            "error for tree 87: no such file Fatal: repository contains errors");
+  EXPECT_EQ(restic_complaint(retry + "\n"), retry);
+  EXPECT_EQ(restic_complaint(retry), retry);
+}
+
 TEST(BackupPlan, a_restore_says_what_it_replaces_and_when_a_failover_would_lose_less) {
   EXPECT_THAT(
       restore_notes("db", "", false, false),

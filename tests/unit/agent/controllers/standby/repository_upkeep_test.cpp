@@ -16,5 +16,12 @@ TEST(RepositoryStatus, is_due_daily_sooner_after_a_failure_and_also_if_a_clock_w
   EXPECT_TRUE(status.is_due(then + 12 * hour));
 }
 
+TEST(RepositoryStatus, an_interrupted_check_does_not_count_for_the_day) {
+  constexpr std::int64_t minute = 60, then = 60'000 * minute;
+  const RepositoryStatus status{then, "a claim", ""};
+  EXPECT_FALSE(status.is_due(then + 40 * minute)) << "it may still wait for restic's lock";
+  EXPECT_TRUE(status.is_due(then + 90 * minute));
+}
+
 }  // namespace
 }  // namespace dockherd::agent
