@@ -40,10 +40,13 @@ def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
 
 @contextlib.contextmanager
 def watched_restic(herd: Standbys, folder: pathlib.Path) -> Iterator[None]:
-    """On each host, restic lists its commands in a file of the repository, and waits for 20 s before a check."""
+    """On each host, restic waits for 20 s before a check. It lists its commands in two files of the repository."""
     folder.mkdir()
-    (folder / "restic").write_text(
-        '#!/bin/sh\necho "$1" >>"$RESTIC_REPOSITORY/commands"\n[ "$1" != check ] || sleep 20\nexec /usr/bin/restic "$@"\n')
+    (folder / "restic").write_text("""#!/bin/sh
+        echo "$1" >>"$RESTIC_REPOSITORY/tried"
+        [ "$1" != check ] || sleep 20
+        /usr/bin/restic "$@" && echo "$1" >>"$RESTIC_REPOSITORY/done"
+    """)
     (folder / "restic").chmod(0o755)
     with contextlib.ExitStack() as mounts:
         for host in herd.hosts.values():
@@ -357,15 +360,14 @@ def test_three_hosts_share_a_new_repository_and_do_not_prune_a_damaged_one(stand
         until(lambda: all(standbys.volume(f"db-{host}")["backup"]["snapshot"] for host in standbys.hosts), 240, interval=1)
         assert len(list((new / "keys").iterdir())) == 1
         assert json.loads(restic(new, "cat", "config", "--no-lock"))["version"] == 1
-        commands = (new / "commands").read_text().split()
-        assert [command for command in commands if command in ("check", "prune")] == ["check", "prune"]
+        assert [command for command in (new / "done").read_text().split() if command in ("check", "prune")] == ["check", "prune"]
 
         # All three back up in the same minute, so two of them finish while the third is still checking.
         give_repository(standbys, damaged)
         until(lambda: all(lost in " ".join(standbys.volume(f"db-{host}")["problems"]) for host in standbys.hosts), 240, interval=2)
-        commands = (damaged / "commands").read_text().split()
-        assert "prune" not in commands
-        assert commands.count("forget") <= commands.count("backup") - 3, "a host that knew of the damage has removed snapshots"
+        assert "prune" not in (damaged / "tried").read_text().split()
+        done = (damaged / "done").read_text().split()
+        assert done.count("forget") <= done.count("backup") - 3, "a host that knew of the damage has removed snapshots"
     until(lambda: "the repository's check failed" in standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).out, 60, interval=2)
 
 
