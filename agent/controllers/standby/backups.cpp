@@ -174,7 +174,7 @@ asio::awaitable<Result<json>> Backups::save_copy(GroupVersion group, std::string
   if (const auto sound = co_await upkeep.maintain(!forget.empty()); !sound) {
     saved["warning"] = sound.error().message;
   } else if (!forget.empty()) {
-    if (const auto forgotten = co_await restic->run(forget); !forgotten)
+    if (const auto forgotten = co_await upkeep.remove(forget); !forgotten)
       saved["warning"] = "old snapshots are not removed: " + forgotten.error().message;
   }
   co_return saved;

@@ -65,10 +65,12 @@ asio::awaitable<Result<ToolAnswer>> Restic::run_once(std::string command) {
   co_return *std::move(answer);
 }
 
-asio::awaitable<Result<std::string>> Restic::run(std::string command) {
+asio::awaitable<Result<std::string>> Restic::run(std::string command, Precondition precondition) {
   const std::string& host = herd_.settings.hostname;
   Backoff backoff(std::chrono::seconds(2), std::chrono::minutes(2));
   for (const TimePoint deadline = herd_.clock.now() + longest_lock_wait;;) {
+    if (const auto met = precondition ? precondition() : Result<void>(); !met)
+      co_return met.error();
     auto answer = co_await run_once(command);
     if (!answer) co_return answer.error();
     const std::int64_t code = answer->number("exit");

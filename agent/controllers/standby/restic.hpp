@@ -1,6 +1,7 @@
 // Runs this host's restic on the repository that a secret names.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include "agent/controllers/standby/backup_plan.hpp"
@@ -15,6 +16,8 @@ using Snapshots = std::optional<std::vector<Snapshot>>;
 /// Lifecycle: open() once.
 class Restic {
  public:
+  using Precondition = std::function<Result<void>()>;
+
   Restic(Herd& herd, const Store& store, VolumeTools& tools, const trust::HerdKeys& keys)
       : herd_(herd), store_(store), tools_(tools), keys_(keys) {}
 
@@ -25,7 +28,9 @@ class Restic {
   asio::awaitable<Result<void>> open(std::string secret, std::string volume);
   VolumeTool& tool() { return *tool_; }
   /// Returns its output. Waits for a while when another restic has locked the repository.
-  asio::awaitable<Result<std::string>> run(std::string command);
+  /// `precondition` is checked before each attempt.
+  asio::awaitable<Result<std::string>> run(std::string command,
+                                           Precondition precondition = Precondition());
   /// The option after a space, or nothing if this host's restic is too old for it.
   asio::awaitable<std::string> option_if_known(std::string command, std::string option);
   asio::awaitable<Result<Snapshots>> snapshots();

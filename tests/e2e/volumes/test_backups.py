@@ -29,6 +29,15 @@ def restic(folder: pathlib.Path, *arguments: str) -> str:
                           check=True, capture_output=True, text=True).stdout
 
 
+def remove_a_pack(folder: pathlib.Path) -> str:
+    """Removes one with the contents of files, and returns its ID. If one with trees is missing, restic retries for 45 s."""
+    packs = [pack for index in restic(folder, "list", "index", "--no-lock").split()
+             for pack in json.loads(restic(folder, "cat", "index", index, "--no-lock"))["packs"]]
+    lost: str = next(pack["id"] for pack in packs if pack["blobs"][0]["type"] == "data")
+    (folder / "data" / lost[:2] / lost).unlink()
+    return lost
+
+
 def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
     """Leaves the stopped container db, whose volumes have a snapshot and no record."""
     give_repository(herd, folder)
@@ -40,11 +49,15 @@ def back_up_and_stop(herd: Standbys, folder: pathlib.Path) -> None:
 
 @contextlib.contextmanager
 def watched_restic(herd: Standbys, folder: pathlib.Path) -> Iterator[None]:
-    """On each host, restic waits for 20 s before a check. It lists its commands in two files of the repository."""
+    """On each host, restic waits for 20 s before a check. It lists its commands in two files of the repository.
+
+    While the repository has a file named locked, `restic forget` finds it locked.
+    """
     folder.mkdir()
     (folder / "restic").write_text("""#!/bin/sh
         echo "$1" >>"$RESTIC_REPOSITORY/tried"
         [ "$1" != check ] || sleep 20
+        [ "$1" != forget ] || [ ! -e "$RESTIC_REPOSITORY/locked" ] || { echo "repository is already locked"; exit 1; }
         /usr/bin/restic "$@" && echo "$1" >>"$RESTIC_REPOSITORY/done"
     """)
     (folder / "restic").chmod(0o755)
@@ -346,10 +359,7 @@ def test_three_hosts_share_a_new_repository_and_do_not_prune_a_damaged_one(stand
     new, damaged = tmp_path / "new", tmp_path / "damaged"
     restic(damaged, "init")
     restic(damaged, "backup", __file__)
-    # The pack with the file's contents. If the one with the trees is missing, restic retries for 45 s.
-    packs = json.loads(restic(damaged, "cat", "index", restic(damaged, "list", "index").strip()))["packs"]
-    lost = next(pack["id"] for pack in packs if pack["blobs"][0]["type"] == "data")
-    (damaged / "data" / lost[:2] / lost).unlink()
+    lost = remove_a_pack(damaged)
 
     with watched_restic(standbys, tmp_path / "bin"):
         give_repository(standbys, new)
@@ -363,12 +373,29 @@ def test_three_hosts_share_a_new_repository_and_do_not_prune_a_damaged_one(stand
         assert [command for command in (new / "done").read_text().split() if command in ("check", "prune")] == ["check", "prune"]
 
         # All three back up in the same minute, so two of them finish while the third is still checking.
+        # They wait for the lock to remove their old snapshots, and have to give that up when the check fails.
+        (damaged / "locked").touch()
         give_repository(standbys, damaged)
         until(lambda: all(lost in " ".join(standbys.volume(f"db-{host}")["problems"]) for host in standbys.hosts), 240, interval=2)
         assert "prune" not in (damaged / "tried").read_text().split()
-        done = (damaged / "done").read_text().split()
-        assert done.count("forget") <= done.count("backup") - 3, "a host that knew of the damage has removed snapshots"
     until(lambda: "the repository's check failed" in standbys.dockherd("doctor", "--format", "{{.Text}}", check=False).out, 60, interval=2)
+
+
+@pytest.mark.long  # The first test has backup and restore.
+def test_damage_that_one_volume_finds_keeps_the_snapshots_of_all(standbys: Standbys, tmp_path: pathlib.Path) -> None:  # noqa: F811
+    repository = tmp_path / "repository"
+    give_repository(standbys, repository)
+    standbys.write("db", **{"dockherd.standby": "0", "dockherd.backup": "* * * * *", "dockherd.backup.keep": "last=1"})
+    until(lambda: standbys.volume("db").get("backup", {}).get("snapshot"), 240, interval=1)
+    assert standbys.volume("db")["problems"] == []
+
+    # The check of db has passed for today. A volume that keeps all snapshots has a check of its own.
+    lost = remove_a_pack(repository)
+    standbys.write("archive", **{"dockherd.standby": "0", "dockherd.backup": "* * * * *", "dockherd.backup.keep": "all"})
+    until(lambda: lost in " ".join(standbys.volume("archive").get("problems", [])), 240, interval=2)
+    until(lambda: lost in " ".join(standbys.volume("db")["problems"]), 150, interval=2)
+    snapshots = json.loads(restic(repository, "snapshots", "--json", "--no-lock"))
+    assert sum("/dockherd/volumes/db" in snapshot["paths"] for snapshot in snapshots) >= 2
 
 
 @pytest.mark.long  # The first test has backup and restore.

@@ -23,5 +23,23 @@ TEST(RepositoryStatus, an_interrupted_check_does_not_count_for_the_day) {
   EXPECT_TRUE(status.is_due(then + 90 * minute));
 }
 
+TEST(RepositoryStatus, a_check_that_has_passed_counts_for_the_day_from_its_end) {
+  constexpr std::int64_t hour = 3'600, then = 1'000 * hour;
+  RepositoryStatus status{then, "mine", "a pack is damaged"};
+  EXPECT_TRUE(status.allows_removal("mine"));
+  EXPECT_FALSE(status.allows_removal("another"));
+  status.end_attempt("mine", then + 5 * hour, "");
+  EXPECT_TRUE(status.allows_removal("another"));
+  EXPECT_FALSE(status.is_due(then + 23 * hour));
+}
+
+TEST(RepositoryStatus, an_earlier_check_that_has_passed_does_not_erase_a_later_failure) {
+  RepositoryStatus status{100, "earlier", ""};
+  status.end_attempt("later", 200, "a pack is damaged");
+  EXPECT_FALSE(status.allows_removal("earlier"));
+  status.end_attempt("earlier", 300, "");
+  EXPECT_EQ(status.error, "a pack is damaged");
+}
+
 }  // namespace
 }  // namespace dockherd::agent
