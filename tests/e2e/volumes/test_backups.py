@@ -57,7 +57,7 @@ def watched_restic(herd: Standbys, folder: pathlib.Path) -> Iterator[None]:
     (folder / "restic").write_text("""#!/bin/sh
         echo "$1" >>"$RESTIC_REPOSITORY/tried"
         [ "$1" != check ] || sleep 20
-        [ "$1" != forget ] || [ ! -e "$RESTIC_REPOSITORY/locked" ] || { echo "repository is already locked"; exit 1; }
+        [ "$1" != forget ] || [ ! -e "$RESTIC_REPOSITORY/locked" ] || { echo "repository is already locked" >&2; exit 1; }
         /usr/bin/restic "$@" && echo "$1" >>"$RESTIC_REPOSITORY/done"
     """)
     (folder / "restic").chmod(0o755)
