@@ -324,8 +324,15 @@ void DockerWatcher::tell_listed(const ContainerSummary& summary) {
 void DockerWatcher::adopt(const std::string& id, const std::string& name) {
   std::vector<std::string> names;
   if (!name.empty()) names.push_back(name);
-  apply(table_.adopt(id, std::move(names)));
-  freshness_.replaced(id, true);
+  // The daemon reports a create twice: by its answer, and by an event. A list that was requested
+  // between the two has the container. If the second report marked that list as outdated,
+  // catch_up() would return before the listeners have heard of the container.
+  if (table_.has(id)) {
+    freshness_.changed(id);
+  } else {
+    apply(table_.adopt(id, std::move(names)));
+    freshness_.replaced(id, true);
+  }
   wake();
 }
 

@@ -177,6 +177,20 @@ TEST_F(DockerWatcherTest, a_list_waits_for_what_was_changed_before_it) {
   EXPECT_THAT(*listed, Not(HasSubstr(id)));
 }
 
+/// The agent hears of a container that it creates twice: by the daemon's answer, and by an event.
+TEST_F(DockerWatcherTest, listeners_know_a_new_container_when_a_list_returns) {
+  std::set<std::string> announced;
+  WatchingAgent& agent = add_agent(slow_lists());
+  agent.herd.events.container_listed.connect(
+      [&announced](const ContainerSummary& listed) { announced.insert(listed.id); });
+  agent.start();
+  time.run_for(2s);
+  const std::string id = agent.create("web");
+  agent.docker_watcher.adopt(id, "web");
+  ASSERT_TRUE(list(agent));
+  EXPECT_TRUE(announced.contains(id));
+}
+
 /// As with "docker rm -f": the daemon reports that the process has ended, still lists the container
 /// as running, and removes it while the watcher pauses before its next request.
 TEST_F(DockerWatcherTest, a_list_stops_waiting_for_a_container_that_is_removed) {
