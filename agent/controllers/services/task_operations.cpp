@@ -26,6 +26,8 @@ namespace {
 /// A pull goes on meanwhile, and the task can be stopped between two waits.
 constexpr std::chrono::seconds longest_pull_wait{2};
 constexpr std::chrono::minutes longest_post_start{5};
+constexpr std::chrono::minutes max_wait_for_list{1};
+constexpr std::chrono::milliseconds list_retry_interval{200};
 
 json hooks_of(const TaskOrder& order) {
   if (order.service == nullptr) return {};
@@ -71,8 +73,15 @@ asio::awaitable<Result<void>> TaskOperations::carry_out(TaskOrder order, TaskRej
   if (done && order.step == TaskStep::stop_unhealthy) change = ContainerChange::stopped;
   if (done && order.step == TaskStep::shut_down) change = ContainerChange::removed;
   if (!order.container.id.empty()) daemons_.hosts().changed(order.container.id, change);
-  co_await executor_.watcher().catch_up(herd_.clock.now() + herd_.settings.task_timeout);
   co_return done;
+}
+
+asio::awaitable<void> TaskOperations::wait_until_listed() {
+  const TimePoint deadline = herd_.clock.now() + max_wait_for_list;
+  while (herd_.clock.now() < deadline) {
+    if (const auto listed = co_await executor_.watcher().catch_up(deadline); listed) co_return;
+    co_await herd_.clock.sleep_for(list_retry_interval);
+  }
 }
 
 Result<docker_client::Headers> TaskOperations::registry_headers(const TaskOrder& order) const {

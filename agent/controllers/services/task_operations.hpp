@@ -49,10 +49,11 @@ class TaskOperations {
         services_(services),
         log_rotation_(herd, daemons, helpers) {}
 
-  /// When it returns, this agent's list of containers shows the outcome. Fails with image_pulling
-  /// while the image is on its way. `rejection` outlives the call, and is told when the task's
-  /// volumes are elsewhere.
+  /// Fails with image_pulling while the image is on its way. `rejection` outlives the call, and is
+  /// told when the task's volumes are elsewhere.
   asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
+  /// Waits, for a minute at most, until this agent's list of containers shows the steps so far.
+  asio::awaitable<void> wait_until_listed();
   /// See task_output(). Leaves out what the daemon does not provide.
   asio::awaitable<std::string> read_output(std::string container);
   /// See PlanReader::RuleRefresher. Constraints and hosts change while a task keeps running.

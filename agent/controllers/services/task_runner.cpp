@@ -1,6 +1,7 @@
 #include "agent/controllers/services/task_runner.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "agent/controllers/leader.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
@@ -268,17 +269,26 @@ asio::awaitable<Result<void>> TaskRunner::take_step(std::shared_ptr<Running> run
   const std::string id = order.task.id;
   TaskRejection rejection;
   Result<void> done;
+  TaskMemory& memory = running->memory;
+  bool is_created = false;  // By an earlier attempt, whose answer was lost.
+  if (step == TaskStep::create && memory.rejection && !memory.rejection->is_certain) {
+    co_await operations_.wait_until_listed();
+    is_created = std::ranges::contains(containers_ | std::views::values, id, &TaskContainer::task);
+  }
   if (step == TaskStep::read_output) {
-    running->memory.report.output = co_await operations_.read_output(order.container.id);
-  } else {
+    memory.report.output = co_await operations_.read_output(order.container.id);
+  } else if (!is_created) {
     done = co_await operations_.carry_out(std::move(order), rejection);
   }
+  // Before the wait, as a daemon that restarts during it makes the start void.
+  if (done) memory.note_done(step, herd_.clock.now());
+  // A plan from an outdated list would repeat the step, or count a started container as failed.
+  if (step != TaskStep::prepare && step != TaskStep::read_output)
+    co_await operations_.wait_until_listed();
   if (step == TaskStep::create || step == TaskStep::start) running->next_probe = {};
   --under_way_[queue];
   running->is_busy = false;
   controller_.wake();
-  TaskMemory& memory = running->memory;
-  if (done) memory.note_done(step, herd_.clock.now());
   if (done || done.error().code == errc::image_pulling) co_return Result<void>();
   rejection.error = shortened(done.error().message, 300);
   if (!memory.rejection || memory.rejection->error != rejection.error)
