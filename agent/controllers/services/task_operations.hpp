@@ -52,7 +52,8 @@ class TaskOperations {
   /// Fails with image_pulling while the image is on its way. `rejection` outlives the call, and is
   /// told when the task's volumes are elsewhere.
   asio::awaitable<Result<void>> carry_out(TaskOrder order, TaskRejection& rejection);
-  /// Waits, for a minute at most, until this agent's list of containers shows the steps so far.
+  /// Waits until this agent's list of containers shows the changes that it has heard of. Gives up
+  /// after a minute.
   asio::awaitable<void> wait_until_listed();
   /// See task_output(). Leaves out what the daemon does not provide.
   asio::awaitable<std::string> read_output(std::string container);

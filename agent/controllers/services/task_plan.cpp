@@ -31,6 +31,9 @@ constexpr std::chrono::seconds uncertain_port_timeout{30};
 constexpr std::chrono::seconds slow_output_interval{15}, closed_ports_reported_after{3};
 /// The herd itself pauses containers briefly, to copy their volumes.
 constexpr std::chrono::seconds pause_reported_after{10};
+/// A task's name contains its id, so a conflict means that the daemon is still busy with an earlier
+/// attempt to create it. After this many, about a minute, another host gets the task.
+constexpr int max_name_conflicts = 30;
 constexpr std::size_t anonymous_volume_digits = 64;
 
 TaskPlan reported(TaskMemory& memory, std::string state, std::string error = "",
@@ -303,7 +306,7 @@ void TaskMemory::note_done(TaskStep step, TimePoint now) {
   if (step == TaskStep::prepare) is_prepared = true;
   if (step == TaskStep::stop_unhealthy) was_unhealthy = true;
   if (step == TaskStep::read_output) output_read = now;
-  if (step == TaskStep::create) quick_failures = 0;
+  if (step == TaskStep::create) quick_failures = name_conflicts = 0;
   if (step != TaskStep::create && step != TaskStep::start) return;
   started = now;
   was_started_here = true;
@@ -312,6 +315,13 @@ void TaskMemory::note_done(TaskStep step, TimePoint now) {
   ready.reset();
   output_read.reset();
   restart_at.reset();
+}
+
+void TaskMemory::note_failed(TaskStep step, const Error& error, TaskRejection why) {
+  why.is_certain = nothing_was_changed(error.code) || step == TaskStep::prepare;
+  if (step == TaskStep::create && error.message.contains("is already in use by container"))
+    why.is_certain = ++name_conflicts > max_name_conflicts;
+  rejection = std::move(why);
 }
 
 TaskPlan plan_task(const TaskSight& sight, TaskMemory& memory) {

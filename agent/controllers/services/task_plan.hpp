@@ -9,6 +9,7 @@
 
 #include "agent/controllers/services/service.hpp"
 #include "agent/controllers/services/task_report.hpp"
+#include "base/error.hpp"
 #include "docker_client/docker_types.hpp"
 #include "model/service_settings.hpp"
 
@@ -62,6 +63,7 @@ struct TaskMemory {
   bool is_server = false;    ///< It has accepted a connection, so it is not expected to complete.
   int quick_exits = 0;       ///< In a row, with 0 and by itself.
   int quick_failures = 0;    ///< In a row, in its current container.
+  int name_conflicts = 0;    ///< Since its container was last created.
   bool was_started_here =
       false;  ///< By this agent, which therefore knows that the start is recent.
   TaskPorts ports = TaskPorts::not_probed;
@@ -73,6 +75,8 @@ struct TaskMemory {
 
   /// To be called when a step has succeeded.
   void note_done(TaskStep step, TimePoint now);
+  /// Keeps `why` as the rejection, and decides whether that is certain.
+  void note_failed(TaskStep step, const Error& error, TaskRejection why);
 };
 
 struct TaskSight {

@@ -1,7 +1,6 @@
 #include "agent/controllers/services/task_runner.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 #include "agent/controllers/leader.hpp"
 #include "agent/controllers/services/swarm_ids.hpp"
@@ -18,13 +17,20 @@ namespace {
 
 constexpr std::chrono::seconds step_tried_again_after{2}, waiting_look{1},
     record_arrives_within{30};
-constexpr std::chrono::milliseconds own_daemon_look{200}, min_probe_interval{100};
+constexpr std::chrono::milliseconds own_daemon_look{200}, min_probe_interval{100},
+    event_arrives_within{500};
 constexpr std::chrono::seconds max_probe_interval{60}, task_probe_timeout{1};
 constexpr std::size_t max_probed_ports = 16;
 
 /// Steps that mostly wait have a higher limit. A daemon gets no faster with more of the others.
 std::size_t most_at_once(TaskStep step) {
   return step == TaskStep::create || step == TaskStep::start ? 12 : 64;
+}
+
+/// A container that was removed has left the list already.
+bool needs_new_list(TaskStep step, bool has_succeeded) {
+  if (step == TaskStep::shut_down) return !has_succeeded;
+  return step != TaskStep::prepare && step != TaskStep::read_output;
 }
 
 /// A hook may take minutes, so the steps that have hooks count apart, for each owner.
@@ -270,21 +276,18 @@ asio::awaitable<Result<void>> TaskRunner::take_step(std::shared_ptr<Running> run
   TaskRejection rejection;
   Result<void> done;
   TaskMemory& memory = running->memory;
-  bool is_created = false;  // By an earlier attempt, whose answer was lost.
-  if (step == TaskStep::create && memory.rejection && !memory.rejection->is_certain) {
-    co_await operations_.wait_until_listed();
-    is_created = std::ranges::contains(containers_ | std::views::values, id, &TaskContainer::task);
-  }
   if (step == TaskStep::read_output) {
     memory.report.output = co_await operations_.read_output(order.container.id);
-  } else if (!is_created) {
+  } else {
     done = co_await operations_.carry_out(std::move(order), rejection);
   }
-  // Before the wait, as a daemon that restarts during it makes the start void.
+  // Before the wait: if the daemon restarts during it, daemon_returned has to clear `started`.
   if (done) memory.note_done(step, herd_.clock.now());
+  // Without an answer, only the daemon's event tells that the step was done.
+  if (!done && step == TaskStep::create && !nothing_was_changed(done.error().code))
+    co_await herd_.clock.sleep_for(event_arrives_within);
   // A plan from an outdated list would repeat the step, or count a started container as failed.
-  if (step != TaskStep::prepare && step != TaskStep::read_output)
-    co_await operations_.wait_until_listed();
+  if (needs_new_list(step, done.has_value())) co_await operations_.wait_until_listed();
   if (step == TaskStep::create || step == TaskStep::start) running->next_probe = {};
   --under_way_[queue];
   running->is_busy = false;
@@ -294,8 +297,7 @@ asio::awaitable<Result<void>> TaskRunner::take_step(std::shared_ptr<Running> run
   if (!memory.rejection || memory.rejection->error != rejection.error)
     herd_.log->warn("a step of a task has failed task={} error={}", id,
                     loggable(rejection.error, 300));
-  rejection.is_certain = nothing_was_changed(done.error().code) || step == TaskStep::prepare;
-  memory.rejection = std::move(rejection);
+  memory.note_failed(step, done.error(), std::move(rejection));
   co_return done;
 }
 

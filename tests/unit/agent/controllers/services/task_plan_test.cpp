@@ -42,6 +42,22 @@ TEST_F(TaskPlanTest, fetches_the_image_and_creates_when_the_record_says_so) {
   EXPECT_EQ(step_when(""), TaskStep::create);
 }
 
+TEST_F(TaskPlanTest, a_conflict_with_its_own_name_is_a_rejection_only_if_it_lasts) {
+  const auto state_after = [this](const char* message) {
+    memory.note_failed(TaskStep::create, Error(errc::docker_refused, message), {message});
+    EXPECT_EQ(step_when(""), TaskStep::create);
+    return memory.report.state;
+  };
+  const char* const conflict =
+      R"(Conflict. The container name "/web.1.id" is already in use by container "c1".)";
+  memory.note_done(TaskStep::prepare, sight.now);
+  EXPECT_EQ(state_after("invalid mount config"), "rejected");
+  for (int attempt = 0; attempt < 30; ++attempt) ASSERT_EQ(state_after(conflict), "preparing");
+  EXPECT_EQ(state_after(conflict), "rejected");
+  memory.note_done(TaskStep::create, sight.now);
+  EXPECT_EQ(state_after(conflict), "preparing");
+}
+
 TEST_F(TaskPlanTest, restarts_after_its_delay_as_often_as_it_may) {
   restart.max_attempts = 1;
   container.exit_code = 3;
