@@ -81,7 +81,8 @@ class Network:
     def _free_base():
         routes = processes.run(["ip", "-4", "route", "show", "table", "all"]).stdout
         for _ in range(1000):
-            base = f"10.{random.randint(64, 250)}.{random.randint(0, 255)}"
+            # Tests choose their own subnets outside of this range.
+            base = f"10.{random.randint(100, 200)}.{random.randint(0, 255)}"
             if f"{base}." not in routes:
                 return base
         raise RuntimeError("no free 10.x.y.0/24 found")
