@@ -95,9 +95,10 @@ class Standbys:
         self.until_lost(name)
 
     def until_lost(self, name: str) -> None:
+        """A host that is only "not answering" may still run, so a failover is refused. After a short cut, that can last a while."""
         self.away.add(name)
-        until(lambda: all(node["hostname"] != name or node["state"] != "in the pool"
-                          for node in self.herd.action("list-nodes", "root", self.asked)["nodes"]), 30, what=f"{name} is lost", interval=0.2)
+        until(lambda: all(node["hostname"] != name or node["state"] == "lost"
+                          for node in self.herd.action("list-nodes", "root", self.asked)["nodes"]), 90, what=f"{name} is lost", interval=0.2)
 
     def repair(self) -> None:
         for host in self.herd.hosts:
