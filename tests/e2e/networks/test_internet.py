@@ -39,7 +39,8 @@ def test_containers_in_two_homes_reach_each_other_by_way_of_a_third_host(herd: I
 
 def test_long_packets_pass_lines_with_small_mtus(herd: InternetHerd) -> None:
     herd.docker("exec", "web", "sh", "-c", "yes | head -c 300000 >/w/long")
-    assert herd.docker("exec", "client", "sh", "-c", "timeout 10 wget -qO- http://web/long | wc -c").text == "300000"
+    fetched = herd.docker("exec", "client", "sh", "-c", "timeout 10 wget -O- http://web/long | wc -c")
+    assert fetched.text == "300000", f"wget said: {fetched.err}"
     for host in herd.hosts[:2]:
         assert len(get(herd.stranger, f"http://{public_address(host)}:9090/long", "-m", "10") or "") == 299_999
         assert len(herd.dockherd("exec", "web", "cat", "/w/long", at=host).out) == 300_000
