@@ -1,6 +1,5 @@
 #include "bus/mailbox.hpp"
 
-#include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <utility>
@@ -20,7 +19,6 @@ constexpr int unread_messages_per_peer = 32;
 // member can take its place by giving the same identity.
 constexpr std::size_t identity_bytes = 17;
 constexpr std::size_t keyed_identity_bytes = identity_bytes + link_nonce_bytes;
-constexpr std::size_t replaced_connections_remembered = 8;
 
 // The time for a client's handshake. Until it is done, libzmq accepts a single command of up to
 // limits::bus_message_bytes from the client: the time limits what strangers can make it hold.
@@ -141,7 +139,7 @@ Mailbox::Received Mailbox::receive(Arrival& arrival) {
     ++forged_;
     return Received::dropped;
   }
-  if (is_replaced(*peer, arrival.connection.nonce)) return Received::dropped;
+  if (replaced_.contains(arrival.connection.nonce)) return Received::dropped;
   if (!is_newest(*peer, arrival.connection.descriptor)) {
     const char* address = zmq_msg_gets(part.handle(), "Peer-Address");
     if (address != nullptr) arrival.connection.address = address;
@@ -161,13 +159,6 @@ bool Mailbox::is_newest(const NodeId& peer, int descriptor) const {
   return known != connection_of_.end() && known->second.descriptor == descriptor;
 }
 
-/// After a cut, TCP may deliver what was sent by an old connection long after the peer has begun a
-/// new session by another. Without keys both have one identity, and libzmq has ended the old one.
-bool Mailbox::is_replaced(const NodeId& peer, const std::string& nonce) const {
-  const auto known = connection_of_.find(peer);
-  return known != connection_of_.end() && std::ranges::contains(known->second.replaced, nonce);
-}
-
 std::string_view Mailbox::address_of(const NodeId& peer) const {
   const auto known = connection_of_.find(peer);
   return known == connection_of_.end() ? std::string_view() : known->second.address;
@@ -177,13 +168,8 @@ void Mailbox::note_connection(const NodeId& peer, Connection connection) {
   const int descriptor = connection.descriptor;
   if (const auto known = connection_of_.find(peer); known != connection_of_.end()) {
     Connection& last = known->second;
-    if (last.nonce != connection.nonce) {
-      if (last.replaced.size() == replaced_connections_remembered)
-        last.replaced.erase(last.replaced.begin());
-      last.replaced.push_back(std::exchange(last.nonce, connection.nonce));
-    }
+    if (last.nonce != connection.nonce) replaced_.add(std::exchange(last.nonce, connection.nonce));
     if (last.descriptor == descriptor) return;
-    connection.replaced = std::move(last.replaced);
   }
   // This is the first message of a connection. Descriptors are used again, so first read the
   // monitor's events about earlier connections. They include the beginning of this one, perhaps its

@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/recent_ids.hpp"
 #include "bus/bus_keys.hpp"
 #include "bus/socket_monitor.hpp"
 #include "bus/transport.hpp"
@@ -68,8 +69,7 @@ class Mailbox {
   struct Connection {
     int descriptor = -1;
     std::string address;
-    std::string nonce;                  // The end of its identity; empty without keys.
-    std::vector<std::string> replaced;  // The nonces of the peer's last connections before it.
+    std::string nonce;  // The end of its identity; empty without keys.
   };
   struct Arrival {
     NodeId from;
@@ -82,7 +82,6 @@ class Mailbox {
   void take_turn();
   Received receive(Arrival& arrival);
   bool is_newest(const NodeId& peer, int descriptor) const;
-  bool is_replaced(const NodeId& peer, const std::string& nonce) const;
   void note_connection(const NodeId& peer, Connection connection);
   void read_monitor();
   void report_closed();
@@ -101,6 +100,10 @@ class Mailbox {
   std::unordered_map<NodeId, Connection> connection_of_;  // The newest of each peer.
   std::vector<std::pair<NodeId, int>> to_report_;         // Closed; their last messages may be
                                                           // unread.
+  // The nonces of connections that their peers have replaced. After a cut, TCP may deliver what was
+  // sent by such a connection long after the peer has begun a new session, even if the connection
+  // that replaced it has closed since. Without keys, libzmq itself ends the old connection.
+  RecentIds replaced_;
 };
 
 }  // namespace dockherd::bus

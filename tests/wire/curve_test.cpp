@@ -234,6 +234,26 @@ TEST_F(Curve, what_comes_late_by_a_link_that_was_replaced_is_dropped) {
   EXPECT_THAT(two.listener.messages[2].frames, ElementsAre("goes on"));
 }
 
+TEST_F(Curve, a_replaced_link_stays_replaced_when_its_successor_closes) {
+  Node one(loop, {herd_key()});
+  Node two(loop, {herd_key()});
+  RogueMember old_link(two, identity_of(one.id), one.keys);
+  old_link.send("before the cut");
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 1; }));
+  one.call(two, "first dial");
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 2; }));
+  one.transport->disconnect(two.id);
+  ASSERT_TRUE(run_until(loop, [&] { return two.transport->address_of(one.id).empty(); }));
+  one.call(two, "second dial");
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 3; }));
+  old_link.send("sent during the cut");
+  ASSERT_TRUE(run_until(loop, [&] { return two.transport->dropped() + two.listener.count == 4; }));
+  ASSERT_EQ(two.transport->dropped(), 1u);
+  ASSERT_TRUE(one.transport->send(two.id, Frames{"goes on"}));
+  ASSERT_TRUE(run_until(loop, [&] { return two.listener.count == 4; }));
+  EXPECT_THAT(two.listener.messages[3].frames, ElementsAre("goes on"));
+}
+
 TEST_F(Curve, the_identity_of_a_peer_without_a_key_is_nobodys) {
   Node two(loop, {herd_key()});
   RogueMember rogue(two, '\x01' + std::string(test_node(7).raw()));
