@@ -79,6 +79,15 @@ void Liveness::answered(const NodeId& id, TimePoint now) {
   if (it->second.is_agent && it->second.phase == Phase::watched) drop_deadline(it);
 }
 
+/// A short cut delays an answer just as a slow link does. Later round trips are compared with
+/// earlier ones, but the first alone would give a peer that dies next the timeouts of a slow link.
+void Liveness::confirm_first_round_trip(const NodeId& id, TimePoint now) {
+  const auto it = records_.find(id);
+  if (it == records_.end() || !it->second.is_agent || !it->second.round_trips.usual()) return;
+  if (std::exchange(it->second.is_first_round_trip_checked, true)) return;
+  if (adaptive_timeout_.extra(it->second.round_trips, now) > Duration()) probe(it, now);
+}
+
 void Liveness::control(const NodeId& from, const LivenessControl& control, TimePoint now) {
   allow_for_stall(now);
   switch (control.kind) {

@@ -82,6 +82,9 @@ class Liveness {
   void heard(const NodeId& id, TimePoint now);
   /// PING-OK: heard(), and the end of a round trip.
   void answered(const NodeId& id, TimePoint now);
+  /// Probes an agent again if its first round trip was slow. Call this only when it has answered
+  /// all PINGs, so that the next answer belongs to this probe.
+  void confirm_first_round_trip(const NodeId& id, TimePoint now);
   void control(const NodeId& from, const LivenessControl& control, TimePoint now);
   /// A hint that the peer may be gone (a departure, an answer that never came): probe it now.
   void doubt(const NodeId& id, TimePoint now);
@@ -122,6 +125,7 @@ class Liveness {
     std::optional<TimePoint> awaited_since;  ///< The first PING since it was last heard.
     unsigned unanswered = 0;                 ///< Probes since its last PING-OK, without the first.
     RoundTrips round_trips;
+    bool is_first_round_trip_checked = false;
     std::uint64_t incarnation = 0;
     std::vector<NodeId> askers;  ///< To be told when it is heard.
   };

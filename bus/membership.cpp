@@ -297,7 +297,9 @@ void Membership::on_sequenced(Peers::iterator it, const ZreMessage& message, Fra
     it->second.slow_answer_by = {};
     if (std::exchange(it->second.checks, 0) > 0) drop_due(it);
     turn_away_from(from);
-    return liveness_.answered(from, now);
+    liveness_.answered(from, now);
+    if (it->second.pings == 0) liveness_.confirm_first_round_trip(from, now);
+    return;
   }
   liveness_.heard(from, now);
   switch (message.kind) {

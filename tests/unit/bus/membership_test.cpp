@@ -305,6 +305,36 @@ TEST_F(MembershipTest, the_round_trip_is_from_ping_to_ping_ok) {
   EXPECT_EQ(membership.peer(node(2))->round_trips.usual(), Duration(7ms));
 }
 
+TEST_F(MembershipTest, a_short_cut_does_not_make_a_new_link_look_slow) {
+  receive(node(2), agent_hello(2));
+  ASSERT_THAT(run_for(650ms), ElementsAre("PING 2"));
+  run_for(700ms);
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 2), ElementsAre(testing::StartsWith("PING")));
+  now += 1ms;
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 3), IsEmpty());
+  EXPECT_THAT(run_for(2s), testing::Contains("lost: it was silent"));
+}
+
+TEST_F(MembershipTest, a_slow_link_is_measured_again_once_after_all_pings_are_answered) {
+  receive(node(2), agent_hello(2));
+  ASSERT_THAT(run_for(650ms), ElementsAre("PING 2"));
+  membership.hung_up(node(2), now);
+  ASSERT_THAT(taken(), ElementsAre("PING 3"));
+  now += 150ms;
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 2), IsEmpty());
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 3), ElementsAre("PING 4"));
+  now += 150ms;
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 4), IsEmpty());
+  EXPECT_EQ(membership.peer(node(2))->round_trips.usual(), Duration(150ms));
+}
+
+TEST_F(MembershipTest, a_fast_link_is_not_measured_again) {
+  receive(node(2), agent_hello(2));
+  ASSERT_THAT(run_for(650ms), ElementsAre("PING 2"));
+  now += 1ms;
+  EXPECT_THAT(receive(node(2), ZreKind::ping_ok, 2), IsEmpty());
+}
+
 TEST(RoundTrips, one_answer_that_came_late_makes_no_long_way) {
   const TimePoint now = TimePoint() + 1h;
   RoundTrips way;
