@@ -27,6 +27,7 @@ class ClusterSimulation {
     json action{{"action", operation + "-cluster"}, {"name", name}};
     if (nodes != 0) action["nodes"] = nodes;
     if (operation == "create") action["image"] = "busybox";
+    world.trace(host.hostname() + " is asked: " + action.dump());
     const json answer = world.ask(host, action);
     const bool is_sure = answer.contains("clusters") || answer.contains("waits_for");
     accepted += is_sure;
@@ -170,6 +171,59 @@ TEST(Clusters, seed_251_left_a_stopped_twin_and_seed_351_removed_a_member_twice)
     simulation.make_trouble(24);
     EXPECT_THAT(simulation.complaints(), testing::IsEmpty()) << "seed " << seed;
   }
+}
+
+TEST(Clusters, seed_403_had_a_former_leader_stop_a_member_that_was_started_again) {
+  ClusterSimulation simulation(403);
+  simulation.make_trouble(24);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+}
+
+TEST(Clusters, a_stop_that_was_taken_back_before_it_began_does_not_interrupt_the_members) {
+  ClusterSimulation simulation(1);
+  WiredHerd& world = simulation.world;
+  simulation.ask(*world.hosts.front(), "create", "lab", 2);
+  world.time.run_for(20s);
+  const auto starts = [&world] {
+    std::map<std::string, WallTime> all;
+    for (const auto& host : world.hosts) {
+      for (const auto& [id, each] : host->daemon().containers()) all[id] = each.started;
+    }
+    return all;
+  };
+  const auto before = starts();
+  ASSERT_EQ(before.size(), 2u);
+  // A stalled host holds up the leader's survey of the members, but not the requests.
+  world.hosts.back()->set_frozen(true);
+  std::vector<std::shared_ptr<const json>> answers;
+  for (const char* action : {"stop-cluster", "start-cluster"}) {
+    answers.push_back(world.send(*world.hosts[1], {{"action", action}, {"name", "lab"}}));
+    world.time.run_for(300ms);
+  }
+  world.heal();
+  world.time.run_for(20s);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+  for (const auto& answer : answers) EXPECT_TRUE(answer->contains("clusters")) << *answer;
+  EXPECT_EQ(starts(), before);
+}
+
+TEST(Clusters, a_member_is_started_again_when_a_former_leader_s_stop_ends_after_the_next_start) {
+  ClusterSimulation simulation(1);
+  WiredHerd& world = simulation.world;
+  SimHost &first = *world.hosts[0], &second = *world.hosts[1];
+  first.end_agent(Ending::killed);
+  world.time.run_for(20s);
+  simulation.ask(second, "create", "lab", 2);
+  world.time.run_for(20s);
+  for (const auto& host : world.hosts) {
+    if (host->alive()) host->process().docker().stop_takes(2s);
+  }
+  simulation.ask(second, "stop", "lab");
+  world.time.run_for(300ms);
+  simulation.ask(second, "start", "lab");
+  first.start_agent();  // It leads from now on, and finds the members still running.
+  world.time.run_for(30s);
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
 TEST(Clusters, have_a_network_that_links_all_hosts_until_they_are_deleted) {

@@ -50,14 +50,21 @@ Action action_for(const Cluster& cluster, const NodeChange& change) {
   return act;
 }
 
-/// Any host may get a member and be lost before it has said so. A deletion must wait for it then.
-asio::awaitable<Result<void>> note_possible_hosts(Herd& herd, Store& store,
-                                                  const Cluster& cluster) {
-  const RecordEdit edit = editing(cluster, [&herd](Cluster& now) {
-    now.used.merge(working_hosts(herd));
+/// Whether the owner has asked for nothing new, and no other leader has finished the work. Only a
+/// write can tell: an agent that was cut off may still think that it leads.
+asio::awaitable<Result<bool>> confirm_generation(Herd& herd, Store& store, const Cluster& cluster,
+                                                 bool creates) {
+  bool is_latest = false;
+  const RecordEdit edit = editing(cluster, [&](Cluster& now) {
+    is_latest = now.generation == cluster.generation &&
+                now.observed_generation == cluster.observed_generation;
+    // Any host may get a member and be lost before it has said so. A deletion must wait for it.
+    if (is_latest && creates) now.used.merge(working_hosts(herd));
     return Result<void>();
   });
-  co_return co_await store.change(clusters_prefix + cluster.name, edit);
+  if (auto done = co_await store.change(clusters_prefix + cluster.name, edit); !done)
+    co_return done.error();
+  co_return is_latest;
 }
 
 /// When a create was refused for a quota or for lack of room, the outdated members may hold what it
@@ -155,12 +162,11 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
     return std::ranges::contains(due, operation, &NodeChange::operation);
   };
   const bool creates = is_due("create-container");
-  if (creates) {
-    if (auto done = co_await note_possible_hosts(herd_, store_, cluster); !done)
-      co_return done.error();
-  }
   Result<void> applied;
   if (!due.empty()) {
+    const auto is_latest = co_await confirm_generation(herd_, store_, cluster, creates);
+    if (!is_latest) co_return is_latest.error();
+    if (!*is_latest) co_return Result<void>();
     applied = co_await apply(cluster, due, started);
     if (auto removals = removals_for_room(plan, applied); creates && !removals.empty())
       applied = co_await apply(cluster, std::move(removals), started);
@@ -169,6 +175,13 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
     if (applied) paces_[cluster.id].next = {};
   }
   const RecordEdit edit = editing(cluster, [&](Cluster& now) {
+    if (now.generation != cluster.generation) {
+      // Another leader may know more than this pass has seen, so its findings are kept.
+      now.placed.insert(plan.placed.begin(), plan.placed.end());
+      for (const auto& [node, host] : plan.placed) now.used.insert(host);
+      reopen_after_late_changes(now, cluster, due);
+      return Result<void>();
+    }
     now.placed = plan.placed;
     // A host that has not answered since the last create may have a member that nobody has seen.
     std::erase_if(now.used, [&](const std::string& host) {
@@ -178,8 +191,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
     if (!now.home.empty()) now.used.insert(now.home);
     now.is_home_forgotten = plan.is_home_forgotten;
     // Another leader may have finished meanwhile.
-    if (now.generation != cluster.generation || now.observed_generation == now.generation)
-      return Result<void>();
+    if (now.observed_generation == now.generation) return Result<void>();
     now.started.insert(started.begin(), started.end());
     now.problem = applied ? "" : shortened(applied.error().message, 1'000);
     now.is_refused = !applied && is_final_refusal(applied.error(), due);
@@ -188,7 +200,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
     if (plan.missing.empty()) now.is_up = now.stopped.empty();
     return Result<void>();
   });
-  if (json body = cluster; edit(body) && body != json(cluster)) {
+  if (json body = cluster; !due.empty() || (edit(body) && body != json(cluster))) {
     if (auto done = co_await store_.change(clusters_prefix + cluster.name, edit); !done)
       co_return done.error();
   }

@@ -194,6 +194,24 @@ std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& p
   return due;
 }
 
+void reopen_after_late_changes(Cluster& now, const Cluster& planned,
+                               const std::vector<NodeChange>& changes) {
+  // A different generation is not reason enough: two leaders would reopen each other's forever.
+  const bool wants_the_same = now.stopped.empty() == planned.stopped.empty() &&
+                              now.share == planned.share &&
+                              json(now.services) == json(planned.services);
+  if (changes.empty() || wants_the_same) return;
+  // Settings that were refused are tried again only if that brings a member back.
+  const auto ends_a_member = [](const NodeChange& change) {
+    return change.operation == "stop-container" || change.operation == "shutdown-container";
+  };
+  if (now.is_refused && std::ranges::none_of(changes, ends_a_member)) return;
+  now.next_generation();
+  for (const NodeChange& change : changes) {
+    if (change.operation == "stop-container") now.started.erase(change.node);
+  }
+}
+
 bool is_idle(const Cluster& cluster, const ClusterPlan& plan, std::int64_t last_job_activity,
              std::int64_t now) {
   if (cluster.idle == 0 || !cluster.stopped.empty() || plan.nodes.size() < plan.placed.size())

@@ -58,6 +58,11 @@ ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
 /// and is still removed if it is not wanted.
 std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan);
 
+/// `changes` were made for `planned`. If the owner has changed the request since, another leader
+/// may have carried it out before these changes took effect. `now` gets a new generation then.
+void reopen_after_late_changes(Cluster& now, const Cluster& planned,
+                               const std::vector<NodeChange>& changes);
+
 /// Whether the cluster is to be stopped: its owner, its members and its jobs have all done nothing
 /// for as long as it allows. Times are seconds since 1970.
 bool is_idle(const Cluster& cluster, const ClusterPlan& plan, std::int64_t last_job_activity,

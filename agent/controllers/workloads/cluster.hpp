@@ -66,7 +66,7 @@ struct ClusterStatus {
 DOCKHERD_JSON_STRUCT(ClusterStatus, is_up, placed, started, problem, is_refused, is_home_forgotten)
 
 struct Cluster : ClusterSpec, ClusterStatus {
-  std::int64_t generation = 1;           ///< Counts the changes that were asked for.
+  std::int64_t generation = 1;           ///< Rises with each request, and after late changes.
   std::int64_t observed_generation = 0;  ///< The last one that was carried out.
 
   std::string network() const { return network_of_cluster(name); }

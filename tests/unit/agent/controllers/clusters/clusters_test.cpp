@@ -99,6 +99,48 @@ TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_generation_was_fulfille
   EXPECT_TRUE(changes_due(cluster, plan).empty());
 }
 
+TEST(ClusterPlan, starts_a_member_again_that_was_stopped_for_an_earlier_generation) {
+  Cluster planned;
+  planned.services = read_cluster({{"image", "i"}, {"nodes", 2}}).value().services;
+  planned.stop("on request");
+  Cluster now = planned;
+  now.start(0);
+  now.started = {"node-1", "node-2"};
+  now.observed_generation = now.generation;
+  ClusterView view;
+  for (const char* name : {"node-1", "node-2"})
+    view["b"].nodes.push_back({name, name, "b", now.mark_of("node"), "exited", "Exited (143)"});
+  ASSERT_TRUE(changes_due(now, plan_cluster(now, view)).empty());
+  reopen_after_late_changes(now, planned, {{"stop-container", "node-2"}});
+  const auto due = changes_due(now, plan_cluster(now, view));
+  ASSERT_EQ(due.size(), 1u);  // node-1 has exited by itself.
+  EXPECT_EQ(due[0].operation + " " + due[0].node, "start-container node-2");
+}
+
+TEST(ClusterPlan, is_reopened_only_after_changes_that_the_owner_no_longer_wants) {
+  Cluster planned;
+  planned.services = read_cluster({{"image", "i"}}).value().services;
+  const auto is_reopened = [&planned](Cluster now, const std::vector<NodeChange>& changes) {
+    now.observed_generation = now.generation;
+    reopen_after_late_changes(now, planned, changes);
+    return now.observed_generation != now.generation;
+  };
+  Cluster stopped = planned, scaled = planned, same = planned;
+  stopped.stop("on request");
+  scaled.services.at("node").replicas = 2;
+  scaled.next_generation();
+  same.next_generation();
+  EXPECT_TRUE(is_reopened(stopped, {{"start-container", "node-1"}}));
+  EXPECT_TRUE(is_reopened(scaled, {{"shutdown-container", "node-2"}}));
+  EXPECT_FALSE(is_reopened(scaled, {}));
+  EXPECT_FALSE(is_reopened(same, {{"start-container", "node-1"}}));
+  same.share = "/shared";
+  EXPECT_TRUE(is_reopened(same, {{"start-container", "node-1"}}));
+  scaled.is_refused = true;
+  EXPECT_FALSE(is_reopened(scaled, {{"replace", "node-1"}}));
+  EXPECT_TRUE(is_reopened(scaled, {{"shutdown-container", "node-2"}}));
+}
+
 TEST(ClusterPlan, is_idle_when_owner_members_and_jobs_have_all_been_quiet) {
   Cluster cluster;
   cluster.idle = 60;
