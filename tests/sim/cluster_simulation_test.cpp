@@ -226,6 +226,30 @@ TEST(Clusters, a_member_is_started_again_when_a_former_leader_s_stop_ends_after_
   EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
 }
 
+TEST(Clusters, a_stop_waits_for_a_leader_that_was_cut_off_just_after_starting_a_member) {
+  ClusterSimulation simulation(1);
+  WiredHerd& world = simulation.world;
+  SimHost &first = *world.hosts[0], &second = *world.hosts[1];
+  simulation.ask(first, "create", "lab", 5);
+  const auto runs_a_member = [&first] {
+    return std::ranges::any_of(first.daemon().containers(), [](const auto& each) {
+      return each.second.state == fakes::ContainerState::running;
+    });
+  };
+  world.time.run_until(runs_a_member, world.time.now() + 20s);
+  ASSERT_TRUE(runs_a_member());
+  world.split({first.hostname()});
+  world.time.run_for(5s);
+  simulation.ask(second, "stop", "lab");
+  world.time.run_for(10s);
+  const json answer = world.ask(second, {{"action", "list-clusters"}});
+  EXPECT_EQ(answer.at("clusters").at(0).at("state"), "stopping");
+  world.heal();
+  world.time.run_for(60s);
+  EXPECT_FALSE(runs_a_member());
+  EXPECT_THAT(simulation.complaints(), testing::IsEmpty());
+}
+
 TEST(Clusters, have_a_network_that_links_all_hosts_until_they_are_deleted) {
   ClusterSimulation simulation(1);
   WiredHerd& world = simulation.world;

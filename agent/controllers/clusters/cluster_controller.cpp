@@ -53,13 +53,16 @@ Action action_for(const Cluster& cluster, const NodeChange& change) {
 /// Whether the owner has asked for nothing new, and no other leader has finished the work. Only a
 /// write can tell: an agent that was cut off may still think that it leads.
 asio::awaitable<Result<bool>> confirm_generation(Herd& herd, Store& store, const Cluster& cluster,
-                                                 bool creates) {
+                                                 const ClusterPlan& plan, bool creates) {
   bool is_latest = false;
   const RecordEdit edit = editing(cluster, [&](Cluster& now) {
     is_latest = now.generation == cluster.generation &&
                 now.observed_generation == cluster.observed_generation;
+    if (!is_latest) return Result<void>();
+    // A member's host is recorded before the member is started, so that a stop waits for that host.
+    note_placements(now, cluster, plan);
     // Any host may get a member and be lost before it has said so. A deletion must wait for it.
-    if (is_latest && creates) now.used.merge(working_hosts(herd));
+    if (creates) now.used.merge(working_hosts(herd));
     return Result<void>();
   });
   if (auto done = co_await store.change(clusters_prefix + cluster.name, edit); !done)
@@ -154,7 +157,7 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   const std::vector asked(1, cluster);
   auto views = co_await survey_clusters(herd_, store_, asked);
   const ClusterPlan plan = plan_cluster(cluster, views[cluster.name]);
-  const std::vector<NodeChange> due = changes_due(cluster, plan);
+  std::vector<NodeChange> due = changes_due(cluster, plan);
   std::set<std::string> started;
   for (const auto& [name, node] : plan.nodes)
     if (node.state == "running") started.insert(name);
@@ -164,30 +167,29 @@ asio::awaitable<Result<void>> ClusterController::tend(Cluster cluster) {
   const bool creates = is_due("create-container");
   Result<void> applied;
   if (!due.empty()) {
-    const auto is_latest = co_await confirm_generation(herd_, store_, cluster, creates);
+    const auto is_latest = co_await confirm_generation(herd_, store_, cluster, plan, creates);
     if (!is_latest) co_return is_latest.error();
     if (!*is_latest) co_return Result<void>();
     applied = co_await apply(cluster, due, started);
-    if (auto removals = removals_for_room(plan, applied); creates && !removals.empty())
+    if (auto removals = removals_for_room(plan, applied); creates && !removals.empty()) {
+      due.insert(due.end(), removals.begin(), removals.end());
       applied = co_await apply(cluster, std::move(removals), started);
+    }
     // Wait a second, so that a container that exits at once is not reported as running.
     if (is_due("start-container")) co_await herd_.clock.sleep_for(std::chrono::seconds(1));
     if (applied) paces_[cluster.id].next = {};
   }
   const RecordEdit edit = editing(cluster, [&](Cluster& now) {
     if (now.generation != cluster.generation) {
-      // Another leader may know more than this pass has seen, so its findings are kept.
-      now.placed.insert(plan.placed.begin(), plan.placed.end());
-      for (const auto& [node, host] : plan.placed) now.used.insert(host);
+      note_placements(now, cluster, plan);
       reopen_after_late_changes(now, cluster, due);
       return Result<void>();
     }
-    now.placed = plan.placed;
     // A host that has not answered since the last create may have a member that nobody has seen.
     std::erase_if(now.used, [&](const std::string& host) {
       return store_.is_forgotten(host) || (!creates && views[cluster.name].contains(host));
     });
-    for (const auto& [node, host] : plan.placed) now.used.insert(host);
+    note_placements(now, cluster, plan);
     if (!now.home.empty()) now.used.insert(now.home);
     now.is_home_forgotten = plan.is_home_forgotten;
     // Another leader may have finished meanwhile.

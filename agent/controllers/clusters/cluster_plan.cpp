@@ -194,6 +194,15 @@ std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& p
   return due;
 }
 
+void note_placements(Cluster& now, const Cluster& planned, const ClusterPlan& plan) {
+  std::erase_if(now.placed, [&planned](const auto& entry) {
+    const auto before = planned.placed.find(entry.first);
+    return before != planned.placed.end() && before->second == entry.second;
+  });
+  now.placed.insert(plan.placed.begin(), plan.placed.end());
+  for (const auto& [node, host] : now.placed) now.used.insert(host);
+}
+
 void reopen_after_late_changes(Cluster& now, const Cluster& planned,
                                const std::vector<NodeChange>& changes) {
   // A different generation is not reason enough: two leaders would reopen each other's forever.

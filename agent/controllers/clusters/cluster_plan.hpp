@@ -58,6 +58,10 @@ ClusterPlan plan_cluster(const Cluster& cluster, const ClusterView& view);
 /// and is still removed if it is not wanted.
 std::vector<NodeChange> changes_due(const Cluster& cluster, const ClusterPlan& plan);
 
+/// Records the members' hosts as a plan for `planned` has found them. Hosts that another leader has
+/// recorded since are kept.
+void note_placements(Cluster& now, const Cluster& planned, const ClusterPlan& plan);
+
 /// `changes` were made for `planned`. If the owner has changed the request since, another leader
 /// may have carried it out before these changes took effect. `now` gets a new generation then.
 void reopen_after_late_changes(Cluster& now, const Cluster& planned,

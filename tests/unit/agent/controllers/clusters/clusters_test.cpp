@@ -99,6 +99,21 @@ TEST(ClusterPlan, removes_a_node_that_turns_up_after_the_generation_was_fulfille
   EXPECT_TRUE(changes_due(cluster, plan).empty());
 }
 
+TEST(ClusterPlan, records_the_hosts_that_it_found_and_keeps_what_another_leader_found_since) {
+  Cluster planned;
+  planned.placed = {{"moved-1", "a"}, {"gone-1", "a"}, {"other-1", "a"}};
+  ClusterPlan plan;
+  plan.placed = {{"moved-1", "b"}, {"other-1", "a"}};
+  Cluster now = planned;
+  now.placed["other-1"] = "c";
+  now.placed["other-2"] = "d";
+  note_placements(now, planned, plan);
+  const std::map<std::string, std::string> expected{
+      {"moved-1", "b"}, {"other-1", "c"}, {"other-2", "d"}};
+  EXPECT_EQ(now.placed, expected);
+  EXPECT_THAT(now.used, testing::ElementsAre("b", "c", "d"));
+}
+
 TEST(ClusterPlan, starts_a_member_again_that_was_stopped_for_an_earlier_generation) {
   Cluster planned;
   planned.services = read_cluster({{"image", "i"}, {"nodes", 2}}).value().services;
