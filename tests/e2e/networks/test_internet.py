@@ -77,8 +77,9 @@ def test_a_private_container_stays_off_the_public_addresses_and_doctor_finds_a_p
     listed = {row["Port"]: sorted(row["Public"]) for row in herd.rows("ports")}
     assert listed["9090/tcp"] == listed["http://shop.example.org"] == public
     assert listed["9092/tcp"] == listed["http://intra.example.org"] == []
-    assert [row["Text"].partition(" on a public")[0] for row in herd.rows("doctor") if row["Verdict"] != "ok"] \
-        == ["db on host3 has the port of PostgreSQL"]
+    # On a busy machine, doctor also reports slow round trips.
+    findings = [row["Text"] for row in herd.rows("doctor") if row["Verdict"] != "ok" and " ms between " not in row["Text"]]
+    assert [text.partition(" on a public")[0] for text in findings] == ["db on host3 has the port of PostgreSQL"]
     herd.docker("rm", "-f", "db", "private")
 
 
